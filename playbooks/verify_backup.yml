@@ -1,5 +1,5 @@
 ---
-# Reads the newest backup to its end, and repeats its trial (docs/backup.md). -e kuberevive_backup_key=FILE
+# Reads the newest backup to its end, and repeats its test restore (docs/backup.md). -e kuberevive_backup_key=FILE
 - name: Check the inventory
   hosts: "{{ 'localhost' if ansible_limit is not defined else 'all' }}" # --limit removes localhost
   connection: local

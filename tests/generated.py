@@ -25,8 +25,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registr
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 from scenarios.index import scenario_index
 
@@ -109,14 +109,14 @@ def files() -> dict[Path, str]:
 
 def _report(name: str, cluster: Cluster) -> dict[Path, str]:
     """Render the cluster's report in the format that the file's name says: text, verbose text, Markdown or JSON."""
-    judgement = before_run(judged(cluster), cluster)
+    diagnosis = before_run(diagnosed(cluster), cluster)
     path = ROOT / "tests" / "fixtures" / "report" / name
     if path.suffix == ".txt":
-        return {path: as_text(judgement, cluster, show="diagnosis", full=name.endswith(".verbose.txt"))}
+        return {path: as_text(diagnosis, cluster, show="diagnosis", full=name.endswith(".verbose.txt"))}
     if path.suffix == ".md":
-        return {path: as_markdown(page_of(judgement, cluster, run_id="run1"))}
+        return {path: as_markdown(page_of(diagnosis, cluster, run_id="run1"))}
     with tempfile.TemporaryDirectory() as folder:
-        written = Path(report.save(Path(folder), judgement, cluster, would=0, done=(), run_id="run1"))
+        written = Path(report.save(Path(folder), diagnosis, cluster, would=0, done=(), run_id="run1"))
         return {path: written.read_text(encoding="utf-8")}
 
 

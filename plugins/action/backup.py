@@ -24,15 +24,15 @@ from ..plugin_utils._diagnose.views.etcd_membership import quorum_members
 from ..plugin_utils._inspect.backup import Proof, Receipt
 from ..plugin_utils._procedures.backup.backup_make import Made, compare_members, make, note_on_nodes, source_of
 from ..plugin_utils._procedures.backup.backup_place import kept_place
-from ..plugin_utils._procedures.backup.backup_trial import file_problems, proof_of, stage_for
+from ..plugin_utils._procedures.backup.backup_test_restore import file_problems, proof_of, stage_for
 from ..plugin_utils._repair.registry import Refuse
 from ..plugin_utils._repair.transfer.archived import stage, unpacked
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._report import report
 from ..plugin_utils._report.backups_text import listing, note_lines, proof_lines
 from ..plugin_utils._report.terminal import plain
+from ..plugin_utils._run.diagnosis import cluster_of, settings_of
 from ..plugin_utils._run.groups import groups_of
-from ..plugin_utils._run.judgement import cluster_of, settings_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.variables import READERS
 from ..plugin_utils.codec import to_plain
@@ -159,7 +159,7 @@ class ActionModule(StepBase):
         return {"path": f"{backup.location}/{backup.name}"}
 
     def _verify(self) -> dict[str, Any]:
-        """Check a stored backup, and repeat its trial if possible. Raises BackupError if it is not proven."""
+        """Check a stored backup, and repeat its test restore if possible. Raises BackupError if it is not proven."""
         result, cluster = self._open(), self._cluster()
         members = () if self._task.check_mode else quorum_members(cluster)
         hosts = next((stage_for(cluster, node) for node in members if not node.outside), None)

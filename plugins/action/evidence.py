@@ -15,7 +15,7 @@ from typing import Any
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.look import in_parallel
+from ..plugin_utils._actions.inspection import in_parallel
 from ..plugin_utils._actions.offline import facts_to_save
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup.unwinding import unwinding

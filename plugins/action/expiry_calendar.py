@@ -14,8 +14,8 @@ from ..plugin_utils._diagnose.pki.certificates import renew_within
 from ..plugin_utils._report import report
 from ..plugin_utils._report.calendar import calendar_text
 from ..plugin_utils._report.calendar.calendar import Calendar, calendar
+from ..plugin_utils._run.diagnosis import cluster_of, settings_of
 from ..plugin_utils._run.groups import groups_of, hosts_of
-from ..plugin_utils._run.judgement import cluster_of, settings_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.store import RunStore
 

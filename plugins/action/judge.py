@@ -30,12 +30,12 @@ from ..plugin_utils._repair.planner.plan import rank
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
 from ..plugin_utils._run import proving, rerun
+from ..plugin_utils._run.diagnosis import diagnose_and_plan
 from ..plugin_utils._run.evidence_archive import archive_path
-from ..plugin_utils._run.judgement import judge_and_plan
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._transport.waiting import scaled
-from ..plugin_utils.model import Cluster, Judgement
+from ..plugin_utils.model import Cluster, Diagnosis
 
 _TOLD = "told"  # the note of what the run has printed; none before its plan
 _PHASES = "phases"  # the note of the phases that have had their turn
@@ -64,15 +64,15 @@ class ActionModule(StepBase):
         try:
             if args.get("await_boot"):
                 await_machines(self)
-            judgement, cluster = self._settled(scope)
-            report = self._report(judgement, cluster, scope)
+            diagnosis, cluster = self._settled(scope)
+            report = self._report(diagnosis, cluster, scope)
         finally:
             self.leave()
         if phases:
             self.store.put_note(_PHASES, {*(self.store.note(_PHASES) or ()), *phases})
         put_off = set(self.store.note(PUT_OFF) or ())
         if "kubelet" in phases:
-            put_off |= put_off_hosts(judgement) & set(scope.inside)
+            put_off |= put_off_hosts(diagnosis) & set(scope.inside)
             self.store.put_note(PUT_OFF, put_off)
         published = Published()
         if args.get("report_dir"):
@@ -81,40 +81,40 @@ class ActionModule(StepBase):
         if scope.is_shown:
             self._show(report, scope, keep(report, Path(saved).parent) if saved and scope.is_verdict else "")
         elif phases and self.store.note(_TOLD) is None:  # a role in a site's own playbook
-            say_found(self.store, judgement, cluster, phases, self.batch)
+            say_found(self.store, diagnosis, cluster, phases, self.batch)
         files = {"report": saved, "not_written": published.error}
-        return {**result, "changed": False, **result_of(judgement, report, phases, put_off), **files}
+        return {**result, "changed": False, **result_of(diagnosis, report, phases, put_off), **files}
 
-    def _settled(self, scope: Scope) -> tuple[Judgement, Cluster]:
+    def _settled(self, scope: Scope) -> tuple[Diagnosis, Cluster]:
         """Evaluate, and with the option `wait` evaluate again while a failed health test may still pass."""
         began, start, awaited = datetime.now(timezone.utc), time.monotonic(), ""
         seconds = 0 if scope.check_mode or self._task.delegate_to else int(self._task.args.get("wait") or 0)
         if PUT_OFF in scope.phases:
             return await_api(self, scope, scaled(seconds))
-        judgement, cluster = evaluate(self, scope)
-        while seconds and time.monotonic() - start < (limit := scaled(proving.patience(judgement, cluster, seconds))):
-            failures = proving.awaited(judgement.findings)
+        diagnosis, cluster = evaluate(self, scope)
+        while seconds and time.monotonic() - start < (limit := scaled(proving.patience(diagnosis, cluster, seconds))):
+            failures = proving.awaited(diagnosis.findings)
             if (symptom := failures[0].summary if failures else "an add-on is not ready yet") != awaited:
                 self.say("wait", f"waiting up to {limit} s, because {(awaited := symptom)}")
             time.sleep(_PAUSE)
-            self.look_again(proving.failing_hosts(cluster, failures))
-            judgement, cluster = evaluate(self, scope)
+            self.inspect_again(proving.failing_hosts(cluster, failures))
+            diagnosis, cluster = evaluate(self, scope)
         if awaited:
             self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), f"waited because {awaited}"))
         if seconds:
-            judgement, cluster = await_applications(self, scope, scaled(seconds), judgement, cluster)
-        note_stillness(self.store, judgement, cluster)
-        return judgement, cluster
+            diagnosis, cluster = await_applications(self, scope, scaled(seconds), diagnosis, cluster)
+        note_stillness(self.store, diagnosis, cluster)
+        return diagnosis, cluster
 
-    def _report(self, judgement: Judgement, cluster: Cluster, scope: Scope) -> Report:
+    def _report(self, diagnosis: Diagnosis, cluster: Cluster, scope: Scope) -> Report:
         """Collect what the report shows."""
         is_end, done, observed = scope.purpose == "end", list(self.store.steps()), None
         if is_end and cluster.predicted:
             ranks = {(step.kind, step.host): rank(step) for step in self.store.effects()}
             done.sort(key=lambda step: ranks.get((step.kind, step.host), ()))  # hosts record their steps at once
-            observed = judge_and_plan(self.store, scope.groups, scope.settings, False, scope.inside)
+            observed = diagnose_and_plan(self.store, scope.groups, scope.settings, False, scope.inside)
         return Report(
-            completed(judgement, cluster, scope.purpose, scope.inside, observed[0] if observed else None),
+            completed(diagnosis, cluster, scope.purpose, scope.inside, observed[0] if observed else None),
             cluster,
             scope.purpose,
             run_id=self.store.run_id,

@@ -8,7 +8,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils._actions.look import look
+from ..plugin_utils._actions.inspection import inspect_hosts
 from ..plugin_utils._diagnose.common.node_gates import EXPECTED_DOWN, expected_down
 from ..plugin_utils._inspect.boot.boot import BOOT
 from ..plugin_utils._run.groups import control_plane, groups_of
@@ -42,7 +42,7 @@ class ActionModule(ActionBase):
         max_age = float(args.get("max_age") or 0)
         if host in expected_down({EXPECTED_DOWN: setting(self._templar, variables, EXPECTED_DOWN)}):
             if others:
-                look(self, others, variables, asked, max_age)
+                inspect_hosts(self, others, variables, asked, max_age)
             return {
                 **result,
                 "changed": False,
@@ -51,7 +51,7 @@ class ActionModule(ActionBase):
                 "why": "it is expected down",
                 "sections": {},
             }
-        node, size = look(self, [host, *others], variables, asked, max_age)
+        node, size = inspect_hosts(self, [host, *others], variables, asked, max_age)
         return {
             **result,
             "changed": False,

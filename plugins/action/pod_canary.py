@@ -8,8 +8,8 @@ from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from ..plugin_utils._actions.health_tests.asking import ask_pods
 from ..plugin_utils._actions.health_tests.canary import delete_canaries, renew_canary
+from ..plugin_utils._actions.health_tests.sending import ask_pods
 from ..plugin_utils._actions.motion import canary_seconds, was_still
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._diagnose.workloads.answers import answers_of, attempted
@@ -54,7 +54,7 @@ class ActionModule(StepBase):
             seconds = canary_seconds(self.cluster_known(), seconds)
         canary = renew_canary(self, self.store, node, seconds, garbage=garbage, is_still=was_still(self.store))
         if canary.not_started:
-            self.look_again(())  # the kubelet has logged the reason since the last inspection
+            self.inspect_again(())  # the kubelet has logged the reason since the last inspection
         if args.get("state") == "started":
             return canary
         try:
@@ -69,12 +69,12 @@ class ActionModule(StepBase):
         cluster = replace(self.cluster_known(), pod_canaries={self.host: canary})
         cluster = replace(cluster, asked=ask_pods(self, self.store, cluster, (), more=1))
         answers = [each for each in answers_of(cluster, self.host) if each.proof.part == "new"]
-        canary = replace(canary, resolved=any(each.proof.function == "dns" for each in answers))
+        canary = replace(canary, resolved=any(each.proof.health_test == "dns" for each in answers))
         if failed := [each for each in answers if each.proof.state != "works"]:
             first = min(failed, key=lambda each: each.proof.state != "fails")
             canary = replace(
                 canary,
-                unreached=attempted(first.questions[0]),
+                unreached=attempted(first.requests[0]),
                 forward_policy=cluster.asked[self.host].forward_policy,
                 has_policies=first.proof.state != "fails",
                 resolved=False,

@@ -13,7 +13,7 @@ from ansible.release import __version__ as core_version
 from ansible.utils.display import Display
 
 from ..plugin_utils._actions.screen import show
-from ..plugin_utils._actions.site_look import load_site_checks, undefined_acceptances
+from ..plugin_utils._actions.site_inspection import load_site_checks, undefined_acceptances
 from ..plugin_utils._report.interrupted import left_behind
 from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups

@@ -10,7 +10,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.look import in_parallel
+from ..plugin_utils._actions.inspection import in_parallel
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._repair.consents import removals
 from ..plugin_utils._repair.undo.run_undo import SCRIPTS

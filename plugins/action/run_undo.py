@@ -11,7 +11,7 @@ from ansible.errors import AnsibleError
 
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._repair.consents import RUN_ID
-from ..plugin_utils._repair.step_report import Part
+from ..plugin_utils._repair.step_report import StepResult
 from ..plugin_utils._repair.undo import run_undo
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run.options import check_options
@@ -59,6 +59,6 @@ class ActionModule(StepBase):
         msg = "; ".join(lines) or "the run changed nothing here"
         return {"changed": bool(due), "due": bool(due), "lines": lines, "msg": msg}
 
-    def apply(self, step: Step[Any]) -> Iterator[Part]:
+    def apply(self, step: Step[Any]) -> Iterator[StepResult]:
         """Undo the run's changes, and yield the outcome of each part."""
         yield from run_undo.apply(self, step, self.cluster_known())

@@ -18,7 +18,7 @@ from ..plugin_utils._inspect.text.scalars import boolean
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
-from ..plugin_utils._run.settling import wait_args
+from ..plugin_utils._run.recovery_wait import wait_args
 from ..plugin_utils._transport.answer import Answer
 from ..plugin_utils._transport.waiting import scaled
 

@@ -16,7 +16,7 @@ from ..plugin_utils._actions.own_playbooks import say_done
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._actions.unplanned import repair
 from ..plugin_utils._repair import registry
-from ..plugin_utils._repair.step_report import Part
+from ..plugin_utils._repair.step_report import StepResult
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
@@ -83,7 +83,7 @@ class ActionModule(StepBase):
         finally:
             self.leave()
 
-    def apply(self, step: Step) -> Iterator[Part]:
+    def apply(self, step: Step) -> Iterator[StepResult]:
         """Yield the step's parts. Journal an irreversible change too, so that runs.yml and rollback.yml list it."""
         self._check_relied_on(step)
         is_due = registry.KINDS[self.KIND].undo.when == "never"
@@ -105,7 +105,7 @@ class ActionModule(StepBase):
         if first := ", ".join(kind for kind in kinds if kind not in done):
             raise StepRefused("no_restart", f"it may restart what could not start again: run {first} first")
 
-    def _parts(self, step: Step) -> Iterator[Part]:
+    def _parts(self, step: Step) -> Iterator[StepResult]:
         """Run the kind's scripts with the step's arguments, or call the file that its `apply` names."""
         if registry.KINDS[self.KIND].scripts:
             yield from super().apply(step)

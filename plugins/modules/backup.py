@@ -24,7 +24,7 @@ options:
       - V(make) makes a backup, and removes older ones. V(check) only checks the public keys and the location for that.
       - V(list) prints the backups. It needs no key.
       - V(open) reads the newest backup of this cluster to its end, and lets the repairs of this run use it.
-      - V(verify) does the same, and repeats its trial.
+      - V(verify) does the same, and repeats its test restore.
     type: str
     choices: [make, check, list, open, verify]
     default: make
@@ -64,7 +64,7 @@ options:
     type: str
 attributes:
   check_mode:
-    description: Can run in check_mode; it makes no backup and no trial then.
+    description: Can run in check_mode; it makes no backup and no test restore then.
     support: full
 extends_documentation_fragment:
   - kuberevive.cluster.action
@@ -103,7 +103,7 @@ backup:
   returned: with V(make)
   type: dict
 trial_seconds:
-  description: How long its trial took.
+  description: How long its test restore took.
   returned: with V(make)
   type: float
 backups:
@@ -112,7 +112,7 @@ backups:
   type: list
   elements: dict
 tried:
-  description: Whether the trial was repeated.
+  description: Whether the test restore was repeated.
   returned: with V(verify)
   type: bool
 """

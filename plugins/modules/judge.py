@@ -17,7 +17,7 @@ options:
   phases:
     description:
       - Return only the steps of these phases of a run; all by default.
-      - V(functions) stands for the steps that repair a failed function of the cluster.
+      - V(functions) stands for the steps that repair a failed health test.
       - V(put_off) stands for the repairs of kubelets that have waited for an API server. O(wait) then waits for one.
       - With V(causes), only those steps of the phases are returned that repair the cause of a failed step.
     type: list
@@ -30,12 +30,12 @@ options:
     choices: [nothing, plan, diagnosis, end]
     default: nothing
   ask_pods:
-    description: Whether to test the pod network, DNS and logs, with questions that only read.
+    description: Whether to test the pod network, DNS and logs, with requests that only read.
     type: bool
     default: true
     version_added: 1.2.0
   wait:
-    description: Seconds for which to test again while a failed function may come back. Ignored with C(delegate_to).
+    description: Seconds for which to test again while a failed health test may come back. Ignored with C(delegate_to).
     type: int
     default: 0
     version_added: 1.2.0
@@ -70,12 +70,12 @@ EXAMPLES = r"""
   kuberevive.cluster.judge:
     show: plan
   run_once: true
-  register: judgement
+  register: diagnosis
 
 - name: Stop before maintenance unless the cluster is healthy
   ansible.builtin.fail:
-    msg: "{{ judgement.ending }}"
-  when: judgement.state != 'healthy'
+    msg: "{{ diagnosis.ending }}"
+  when: diagnosis.state != 'healthy'
 """
 
 RETURN = r"""

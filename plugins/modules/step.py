@@ -25,12 +25,12 @@ EXAMPLES = r"""
   kuberevive.cluster.judge:
     phases: [host]
   run_once: true
-  register: judgement
+  register: diagnosis
 
 - name: Run the first step that is planned for this node
   kuberevive.cluster.step:
-    step: "{{ judgement.steps[inventory_hostname] | first }}"
-  when: inventory_hostname in judgement.steps
+    step: "{{ diagnosis.steps[inventory_hostname] | first }}"
+  when: inventory_hostname in diagnosis.steps
   register: repair
 
 - name: Show what was changed

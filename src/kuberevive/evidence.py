@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report, painted
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report as files
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar import calendar_text
@@ -40,7 +40,7 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     typed = {"args": ["diagnose"], "inventory": ["INVENTORY"]}
     os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
     try:
-        report = judge_archive(path, rerun.repair_command({}))
+        report = report_of_archive(path, rerun.repair_command({}))
         saved, errors = _save(report, Path(directory).expanduser()) if directory else ({}, [])
         where = ""
         if saved and not errors:

@@ -2,9 +2,9 @@
 
 PYTHONPATH=collections:tests .venv/bin/python tests/bench/backup.py RUNS PROFILE [MIB]
 
-The backup is the whole playbook, less the time of its trial. Both restores end at the same line: a Deployment that is
-scaled through the new API server has its new pod ready on the worker. The playbook goes on to verify the cluster
-meanwhile.
+The backup is the whole playbook, less the time of its test restore. Both restores end at the same line: a Deployment
+that is scaled through the new API server has its new pod ready on the worker. The playbook goes on to verify the
+cluster meanwhile.
 """
 
 from __future__ import annotations
@@ -58,7 +58,7 @@ class Bench:
         return run(["ssh", "-F", self.config, "m1", script])
 
     def ours(self) -> float:
-        """Seconds without the trial."""
+        """Seconds without the test restore."""
         argv = [BIN / "ansible-playbook", "-i", self.inventory, *self.where, "playbooks/backup.yml"]
         began = time.monotonic()
         with subprocess.Popen(

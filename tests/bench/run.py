@@ -295,7 +295,7 @@ def judging(folder: Path, runs: int, profile: str) -> list[str]:
     took: dict[int, list[float]] = {1000: [], 100: []}
     for _ in range(runs):
         for workers, each in took.items():
-            each.append(float(run([BIN / "python", HERE / "judging.py", workers], env=_BUILDERS).split()[0]))
+            each.append(float(run([BIN / "python", HERE / "diagnosing.py", workers], env=_BUILDERS).split()[0]))
     return [line("judge 1,000 broken workers, processor time", took[1000], took[100], "100 of them")]
 
 
@@ -332,7 +332,7 @@ def output(folder: Path, runs: int, profile: str) -> list[str]:
     ours = partial(playbook, path, "diagnose.yml", path.parent, check=False)
     here: dict[str, list[float]] = {}
     rounds(runs, {"ours": ours, "default": partial(ours, env={"ANSIBLE_STDOUT_CALLBACK": "default"})}, here)
-    written = [float(run([BIN / "python", HERE / "judging.py", 100], env=_BUILDERS).split()[1]) for _ in range(runs)]
+    written = [float(run([BIN / "python", HERE / "diagnosing.py", 100], env=_BUILDERS).split()[1]) for _ in range(runs)]
     title = "diagnose, 100 pretended hosts, processor time"
     return [
         line(f"{title}, with our callback", here["ours"], here["default"], "Ansible's default callback"),
@@ -400,7 +400,7 @@ def print_table(rows: Sequence[str]) -> None:
 
 
 BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
-    "look": partial(script, "look.py"),
+    "look": partial(script, "inspection.py"),
     "fleet": fleet,
     "calendar": calendar,
     "healthy": healthy,

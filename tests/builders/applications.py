@@ -11,7 +11,7 @@ from dataclasses import replace
 from datetime import datetime, timezone
 from urllib.parse import parse_qs, urlsplit
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import question, required
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications import query, required
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.last_shutdown import ran_before
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import applications as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import gathering
@@ -256,7 +256,7 @@ class Site:
         names = {
             name.rpartition("/")[2] for name in (*required.required_workloads(cluster.settings), *ran_before(cluster))
         }
-        asked = question.question_about(cluster, names)
+        asked = query.query_about(cluster, names)
         found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), asked)
         first = [facts.Boot(NOW - _LONG_AGO)]
         nodes = {

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 __all__ = ["needs_consent"]
 
 # What refuses a step -> the position of its argument `consent`.
-_REFUSALS = {"Refuse": 1, "StepRefused": 2, "Part": 5, "to_apply": 0}
+_REFUSALS = {"Refuse": 1, "StepRefused": 2, "StepResult": 5, "to_apply": 0}
 # Guards that every restart passes, each with the repair that the guard's consent is about.
 _GUARDS = {"plan_hold": "etcd_hold", "refuse_if_last_keys": "component_restart"}
 

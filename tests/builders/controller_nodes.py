@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.contro
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Disk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Outcome
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_controllers, parsed_host, parsed_kubelet, parsed_runtime
 
 NOW = datetime(2026, 11, 21, 12, 0, 0, tzinfo=timezone.utc)
@@ -92,8 +92,8 @@ def cluster(**nodes: dict[str, Any]) -> Cluster:
 
 
 def found(given: Cluster) -> dict[str, Finding]:
-    return {f.id: f for f in judge(given, LAYERS)[0]}
+    return {f.id: f for f in diagnose(given, LAYERS)[0]}
 
 
 def unknown(given: Cluster) -> list[Outcome]:
-    return [o for o in judge(given, LAYERS)[1] if o.state == "could_not_tell"]
+    return [o for o in diagnose(given, LAYERS)[1] if o.state == "could_not_tell"]

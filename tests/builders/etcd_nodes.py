@@ -11,8 +11,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node, Refusal, Step
+from builders.diagnosed import diagnose
 from builders.invariants import validated
-from builders.judged import judge
 from builders.parsed import parsed_etcd
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
@@ -87,7 +87,7 @@ def cluster(*each: EtcdFacts | Node, allow: tuple[str, ...] = ()) -> Cluster:
 
 
 def decide(subject: Cluster) -> tuple[tuple[Finding, ...], tuple[Step, ...], tuple[Refusal, ...]]:
-    findings, _ = judge(subject, ("etcd",))
+    findings, _ = diagnose(subject, ("etcd",))
     steps, refusals = plan(subject, findings)
     return findings, steps, refusals
 

@@ -7,7 +7,7 @@ import json
 import tarfile
 from pathlib import Path
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import fact_files
 
 __all__ = ["FIXTURES", "FOLDER", "files_of", "findings_in", "keep_facts", "packed"]
@@ -19,7 +19,7 @@ FOLDER = "evidence-20270102T030405Z-0123abcd"
 
 def findings_in(archive: Path) -> str:
     """One line for each finding of the archive, with its cause if it has one."""
-    findings = judge_archive(archive).judgement.findings
+    findings = report_of_archive(archive).diagnosis.findings
     return "".join(sorted({f"{f.id} <- {f.cause}\n" if f.cause else f"{f.id}\n" for f in findings}))
 
 

@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Step,
     facts_of,
 )
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.pki_master import CAS, NOW, PKI, Authority, Master
 
@@ -90,7 +90,7 @@ def with_cert(node: Node, name: str, /, **fields: Any) -> Node:
 def decided(*nodes: Node, allow: str = "") -> tuple[dict[str, Finding], dict[str, Step], dict[str, Refusal]]:
     """The root causes of layer pki, its steps and its refusals, by CODE@HOST and KIND@HOST."""
     cluster = Cluster(nodes, NOW, frozenset(allow.split()))
-    findings, outcomes = judge(cluster, ("pki",))
+    findings, outcomes = diagnose(cluster, ("pki",))
     assert not (failed := [o for o in outcomes if "check itself failed" in o.why]), failed
     steps, refusals = plan(cluster, findings)
     assert not [r for r in refusals if "could not be planned" in r.reason]
@@ -105,7 +105,7 @@ def repaired(*nodes: Node, allow: str = "") -> tuple[list[str], list[str]]:
     """The steps that --check predicts in the phases of layer pki, and the findings that are left."""
     cluster, taken = Cluster(nodes, NOW, frozenset(allow.split())), []
     for phase in ("pki_identity", "pki_trust", "pki"):
-        steps = [step for step in plan(cluster, judge(cluster, ("pki",))[0])[0] if step.phase == phase]
+        steps = [step for step in plan(cluster, diagnose(cluster, ("pki",))[0])[0] if step.phase == phase]
         cluster = predict(cluster, steps)
         taken += [step.id for step in steps]
-    return taken, [finding.id for finding in judge(cluster, ("pki",))[0]]
+    return taken, [finding.id for finding in diagnose(cluster, ("pki",))[0]]

@@ -18,7 +18,7 @@ from pathlib import Path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.derivation import after_boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot import boot
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact, Output, read_probe
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import observe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster
@@ -131,13 +131,13 @@ def _merged(cluster: Cluster, host: str, new, paths: set[str]) -> Cluster:
 
 def answer(cluster: Cluster) -> list[str]:
     """A line for each finding and for what could not be told. The objects of the cold start were not read."""
-    judgement = judged(after_boot(cluster))
-    unknown = [f"unknown: {outcome.why}" for outcome in judgement.unproven if not outcome.code.startswith("cold.")]
-    return [*(f"{f.severity} {f.code}: {f.summary}" for f in judgement.findings), *unknown]
+    diagnosis = diagnosed(after_boot(cluster))
+    unknown = [f"unknown: {outcome.why}" for outcome in diagnosis.unproven if not outcome.code.startswith("cold.")]
+    return [*(f"{f.severity} {f.code}: {f.summary}" for f in diagnosis.findings), *unknown]
 
 
 def changes(cluster: Cluster) -> str:
     """The steps that need no consent, and the question for the others or the reason why there is none."""
-    judgement = judged(after_boot(cluster))
-    asked = (line for refusal in judgement.refusals for line in refusal.diff or (refusal.reason,))
-    return "\n".join((*(step.title for step in judgement.steps), *asked))
+    diagnosis = diagnosed(after_boot(cluster))
+    asked = (line for refusal in diagnosis.refusals for line in refusal.diff or (refusal.reason,))
+    return "\n".join((*(step.title for step in diagnosis.steps), *asked))

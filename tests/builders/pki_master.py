@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet
 from builders.wire import read_probe
 
@@ -155,7 +155,7 @@ class Master:
 def decide(*nodes: Node, now: dt.datetime = NOW) -> tuple[dict[str, str], tuple[Step, ...], tuple[Refusal, ...]]:
     """(code -> severity), steps, refusals of layer pki."""
     cluster = Cluster(nodes, now)
-    findings, outcomes = judge(cluster, ["pki"])
+    findings, outcomes = diagnose(cluster, ["pki"])
     assert not [o for o in outcomes if o.state == "could_not_tell"]
     return {f.code: f.severity for f in findings}, *plan(cluster, findings)
 

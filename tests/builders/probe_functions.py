@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files impor
 from builders.confined import confined, without_processes
 from builders.wire import EDGE
 
-__all__ = ["everything", "probe_output", "probe_section", "second_look", "tool"]
+__all__ = ["everything", "follow_up_script", "probe_output", "probe_section", "tool"]
 
 _OF_NETWORK = ("/sys/class/net/", "/run/systemd/netif/", "/run/NetworkManager/", "/etc/sysconfig/", "/etc/network/")
 _OF_BACKUPS = ("/var/backups/", "/var/lib/etcd[")
@@ -47,8 +47,8 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
     return done.stdout
 
 
-def second_look(home: Path) -> str:
-    """The functions of the second look and of section boot, to put before a script. Backups are below home/vault."""
+def follow_up_script(home: Path) -> str:
+    """The functions of the follow-up read and of section boot, to put before a script. Backups are below home/vault."""
     names = ("changes", "etcd_files", "stored", "addon_node", "addon_objects", "balancers", "clients", "messages")
     names += ("known_words", "plain_text", "fields", "pod_values", "pod_logs")
     names += ("boot", "boot_units", "boot_machine", "boot_interfaces", "boot_network", "boot_starts")

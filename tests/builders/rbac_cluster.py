@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.r
     of_kubeadm,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Node
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import (
     parsed_apiserver,
     parsed_controllers,
@@ -99,5 +99,5 @@ def cluster(facts: RbacFacts, *others: RbacFacts, allow: tuple[str, ...] = ()) -
 
 
 def findings(of: Cluster) -> dict[tuple[str, str], Finding]:
-    found, _ = judge(of, ["rbac"])
+    found, _ = diagnose(of, ["rbac"])
     return {(f.code, f.host): f for f in found}

@@ -1,4 +1,4 @@
-"""A cluster with the routes and firewall rules that were recorded on two lab nodes, and a question that has failed."""
+"""A cluster with the routes and firewall rules that were recorded on two lab nodes, and a request that has failed."""
 
 from __future__ import annotations
 
@@ -6,9 +6,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import (
-    Asked,
-    Question,
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
     Services,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
@@ -18,13 +18,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Refusal, Step
 
 from .captured import captured, changed
-from .judged import judge
+from .diagnosed import diagnose
 
 __all__ = ["BLACKHOLE", "FIXTURES", "TO_API", "TO_POD", "broken", "first", "planned"]
 
 FIXTURES = Path(__file__).parents[1] / "fixtures/packets"
 ADDRESSES = {"m1": "10.77.2.11", "w1": "10.77.2.21"}
-TO_POD = Question("pod_to_pod", "w1", "shop/web", 7, "10.244.1.4", "10.244.0.4", 80, "tcp", "timeout", "m1")
+TO_POD = PodRequest("pod_to_pod", "w1", "shop/web", 7, "10.244.1.4", "10.244.0.4", 80, "tcp", "timeout", "m1")
 TO_API = replace(TO_POD, function="service", destination="10.96.0.1", port=443, destination_host="")
 BLACKHOLE = ("routes", "10.244.0.0/24 via 10.77.2.11 dev eth0", "blackhole 10.244.0.0/24")
 
@@ -36,15 +36,17 @@ def first(*lines: str) -> tuple[str, str, str]:
 
 def broken(
     *edits: tuple[str, str, str],
-    question: Question = TO_POD,
+    question: PodRequest = TO_POD,
     login: str = "10.77.2.1",
     networks: tuple[str, ...] = ("10.244.0.0/16",),
 ) -> Cluster:
-    """Return a cluster in which the question has failed. Each edit replaces a text in a dump of w1."""
+    """Return a cluster in which the request has failed. Each edit replaces a text in a dump of w1."""
     cluster = captured("current", "healthy")
     for host, address in ADDRESSES.items():
         cluster = changed(cluster, host, "kubelet", addresses=(("eth0", address),))
-    cluster = replace(cluster, asked={"w1": Asked((question,))}, services=Services("10.96.0.1", ("10.96.0.10",), ""))
+    cluster = replace(
+        cluster, asked={"w1": RequestResults((question,))}, services=Services("10.96.0.1", ("10.96.0.10",), "")
+    )
     traces = {}
     for host, address in ADDRESSES.items():
         dumps = parse(read_probe((FIXTURES / f"{host}.txt").read_text()).sections["packets"])
@@ -61,4 +63,4 @@ def planned(
 ) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
     """Return the steps and the refusals."""
     cluster = replace(cluster, allow=frozenset(allow))
-    return plan(cluster, judge(cluster)[0])
+    return plan(cluster, diagnose(cluster)[0])

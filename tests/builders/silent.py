@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencing.silent import parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 from builders.controller_nodes import BOTH, NOW, cluster, controllers, leases
 

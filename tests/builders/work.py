@@ -7,7 +7,7 @@ from contextlib import nullcontext
 from types import SimpleNamespace
 from typing import Any
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import Cluster, Judgement, StepBase
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import Cluster, Diagnosis, StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import lacking
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -49,9 +49,9 @@ class Work(StepBase):
         args = args if feed is None else {**args, "feed": b"".join(feed)}
         return Answer(0, self.answers(name, args, where) or "@done\n", "")
 
-    def judgement_now(self) -> tuple[Judgement, Cluster]:
-        """Nothing else is wrong, so a trial finds no partner."""
-        return Judgement((), (), (), ()), captured("current", "healthy")
+    def diagnosis_now(self) -> tuple[Diagnosis, Cluster]:
+        """Nothing else is wrong, so a trial finds no further correction."""
+        return Diagnosis((), (), (), ()), captured("current", "healthy")
 
     def streams(self, at: str) -> bool:
         """No: there is no connection."""

@@ -293,7 +293,7 @@ def test_the_calendar_lies_beside_the_report_and_ends_nothing(
 ) -> None:
     done, data = calendar_of(tmp_path, playbook, *arguments, **answers("power-loss"))
     report = json.loads((tmp_path / "report.json").read_text(encoding="utf-8"))
-    assert done.returncode == 2, "something critical is wrong, says the judgement"
+    assert done.returncode == 2, "something critical is wrong, says the diagnosis"
     assert "certificates that the cluster relies on" not in done.stdout
     assert "EXPIRES (UTC)" not in done.stdout
     assert not (tmp_path / "certificates.csv").exists()

@@ -13,8 +13,8 @@ from types import SimpleNamespace
 
 import pytest
 from builders.captured import changed
-from builders.complaining import logs, outcome, settled
 from builders.confined import confined
+from builders.logging_errors import logs, outcome, settled
 from builders.ports import reserved_port
 from builders.real_apiserver import HERE, api_server
 from builders.real_etcd import running
@@ -32,7 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.experiments.experiments import Split
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.apiserver.webhooks_plan import selector_patch
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.keys import etcd_key_delete_apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text import assignments, unguarded
 
@@ -93,7 +93,7 @@ def narrowed(site, cluster, *splits):
 
 @contextmanager
 def stored(site, records):
-    """Yield the cluster with the experiments that its API server's complaint calls for."""
+    """Yield the cluster with the experiments that its API server's error calls for."""
     for key, value in records.items():
         assert site.etcd.write(key.encode(), value)
     resource = next(iter(records)).split("/")[2]
@@ -107,7 +107,7 @@ def stored(site, records):
 
 
 def deleted(site, step, monkeypatch):
-    monkeypatch.setattr(etcd_key_delete_apply, "snapshot", lambda *__: Part(lines=("snapshot",)))
+    monkeypatch.setattr(etcd_key_delete_apply, "snapshot", lambda *__: StepResult(lines=("snapshot",)))
     return [line for part in etcd_key_delete_apply.apply(site.work, step) for line in part.lines]
 
 

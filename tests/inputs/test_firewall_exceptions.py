@@ -10,7 +10,10 @@ from dataclasses import replace
 import pytest
 from builders.namespaces import CONNECTIONS, Network
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import by_hand, mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import (
+    by_hand,
+    repair_paths,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets.packet_path_apply import rows
@@ -107,9 +110,11 @@ def listed(network, host):
 
 def repair(network, host, connections=CONNECTIONS, world=None):
     """Make the changes that the connections need, and return the lines that take them back."""
-    mending = mend(world or network.world(), connections)
-    assert not mending.left
-    made = list(rows("run", [{"host": m.host, "do": c.do, "undo": c.undo} for m in mending.mended for c in m.changes]))
+    path_repair = repair_paths(world or network.world(), connections)
+    assert not path_repair.left
+    made = list(
+        rows("run", [{"host": m.host, "do": c.do, "undo": c.undo} for m in path_repair.corrected for c in m.changes])
+    )
     network.change(host, "\n".join(each[1] for each in made))
     return "\n".join(each[2] for each in made[::-1])
 
@@ -151,7 +156,7 @@ def test_a_second_repair_adds_to_the_chain_of_the_first(network):
 @pytest.mark.parametrize("rules", [first("FORWARD", HIGH, GUARD), table("forward", "counter drop", NFT_GUARD)])
 def test_the_commands_for_the_operator_do_the_same(network, rules):
     network.sh("b", rules)
-    (lost,) = mend(network.world(), CONNECTIONS).mended
+    (lost,) = repair_paths(network.world(), CONNECTIONS).corrected
     network.sh("b", by_hand(lost))
     assert network.reached(TRIED, CONNECTIONS) == set(CONNECTIONS)
 

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 import pytest
 from builders.namespaces import CONNECTIONS, Network
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import repair_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets.packet_path_apply import rows
 
@@ -92,9 +92,11 @@ def test_a_fault_is_named_mended_and_brought_back(network, name):
     lost = agreed(network, world)
     assert {each.host for each in lost.values()} == set("a" * bool(words))
     assert words in " ".join(each.says for each in lost.values())
-    mending = mend(world, lost)
-    assert not mending.left
-    made = list(rows("run", [{"host": m.host, "do": c.do, "undo": c.undo} for m in mending.mended for c in m.changes]))
+    path_repair = repair_paths(world, lost)
+    assert not path_repair.left
+    made = list(
+        rows("run", [{"host": m.host, "do": c.do, "undo": c.undo} for m in path_repair.corrected for c in m.changes])
+    )
     make, back = "\n".join(each[1] for each in made), "\n".join(each[2] for each in made[::-1])
     assert len(network.change("a", make).splitlines()) == len(made)
     assert network.change("a", make) == ""
@@ -107,6 +109,6 @@ def test_a_fault_is_named_mended_and_brought_back(network, name):
 @pytest.mark.parametrize("name", OWNED)
 def test_what_another_component_owns_is_only_named(network, name):
     world = network.world()
-    mending = mend(world, agreed(network, world))
-    assert not mending.mended
-    assert {OWNED[name][1] in each.owner and bool(each.command) for each in mending.left} == {True}
+    path_repair = repair_paths(world, agreed(network, world))
+    assert not path_repair.corrected
+    assert {OWNED[name][1] in each.owner and bool(each.command) for each in path_repair.left} == {True}

@@ -9,8 +9,8 @@ import pytest
 from builders.agents import CALICO_BGP, CALICO_VXLAN, NFTABLES_MODE, OLD_IPTABLES
 from builders.namespaces import CONNECTIONS, Network
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.owners import PLUGIN, PROXY
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import repair_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.trip import NO_RULES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 
@@ -81,7 +81,7 @@ def test_an_accept_for_marked_packets_hides_no_drop_from_old_iptables(network, s
     world = prepared(network, f"{setup}\n{OLD_IPTABLES}", a=f"iptables {fault}")
     lost = lost_by(network, world, connection)
     assert (lost.host, lost.culprit) == ("a", f"iptables -t filter {fault}")
-    assert not mend(world, [connection]).left
+    assert not repair_paths(world, [connection]).left
     assert "without the program nft" in doubts(prepared(network, without("nft")), connection)
 
 

@@ -21,8 +21,8 @@ case $sent in
 CLOCK = """
 from datetime import datetime
 from ansible.plugins.callback import CallbackBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import look
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import inspection
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import diagnosis
 
 class Clock:
     now = staticmethod(lambda zone: datetime.fromtimestamp(CAPTURED, zone))
@@ -30,7 +30,7 @@ class Clock:
 class CallbackModule(CallbackBase):
     CALLBACK_VERSION, CALLBACK_TYPE, CALLBACK_NEEDS_ENABLED = 2.0, "aggregate", True
 
-look.datetime = judgement.datetime = Clock
+inspection.datetime = diagnosis.datetime = Clock
 """
 
 

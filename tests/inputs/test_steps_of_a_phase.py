@@ -47,7 +47,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[list[str], str]:
     """When each step began and ended, and what Ansible said."""
     registry.load()
     folder = tmp_path_factory.mktemp("played")
-    judgement = {
+    diagnosis = {
         "rounds": ROUNDS,
         "steps": {host: [step(kind, host) for kind in kinds] for host, kinds in PLANNED.items() if kinds},
     }
@@ -59,7 +59,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[list[str], str]:
         "name": "Steps",
         "hosts": "all",
         "gather_facts": False,
-        "vars": {"survey_judgement": judgement},
+        "vars": {"survey_diagnosis": diagnosis},
         "tasks": [take],
     }
     (folder / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")

@@ -13,10 +13,10 @@ from functools import cache
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import fatal_error
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from scenarios.recording import RECORDINGS
 
 UNEXPLAINED = RECORDINGS.parent / "fixtures" / "unexplained"
@@ -33,12 +33,12 @@ def screen_of(archive):
     if archive.parent == RECORDINGS:
         text = archive.with_name(archive.name.replace(".tar.gz", ".txt")).read_text(encoding="utf-8")
         return text.partition("## First screen")[2].partition("\n## ")[0]
-    return judged_screen(archive)
+    return diagnosed_screen(archive)
 
 
 @cache
-def judged_screen(archive):
-    return judge_archive(archive).text(None, full=False)
+def diagnosed_screen(archive):
+    return report_of_archive(archive).text(None, full=False)
 
 
 def section(screen, title):
@@ -95,7 +95,7 @@ def test_nobody_is_told_to_wait_for_a_program_that_is_missing(name):
 
 
 def test_a_job_that_only_has_the_words_of_a_killer_is_a_lead_and_no_cause():
-    (killed,) = (found for found in judged(recorded("pods-killed")).findings if found.code == "node.pods_killed")
+    (killed,) = (found for found in diagnosed(recorded("pods-killed")).findings if found.code == "node.pods_killed")
     assert killed.values["jobs"]
     assert killed.reason == ""
 
@@ -114,7 +114,7 @@ def test_an_ordinary_last_line_of_an_application_is_no_cause():
 
     cluster = recorded("apps-required")
     nodes = {name: as_usual(runs) for name, runs in cluster.applications.nodes.items()}
-    findings = judged(replace(cluster, applications=replace(cluster.applications, nodes=nodes))).findings
+    findings = diagnosed(replace(cluster, applications=replace(cluster.applications, nodes=nodes))).findings
     assert {found.reason for found in findings if "listening on port" in found.summary} == {""}
 
 

@@ -6,7 +6,7 @@ import difflib
 
 import pytest
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from scenarios.recording import RECORDINGS, described, expected_of, facts_of
 from scenarios.story import Story, all_stories
 
@@ -15,14 +15,14 @@ RECORDED = [story for story in all_stories() if facts_of(story).exists()]
 
 @pytest.mark.parametrize("story", RECORDED, ids=lambda story: story.name)
 def test_replay(story: Story) -> None:
-    report = judge_archive(facts_of(story))
+    report = report_of_archive(facts_of(story))
     expected, today = expected_of(story).read_text(encoding="utf-8"), described(report)
     if today != expected:
         name = expected_of(story).name
         diff = difflib.unified_diff(expected.splitlines(), today.splitlines(), name, "today", n=1, lineterm="")
         pytest.fail("\n".join([*diff, "If this change is right, `make expected` keeps it."]), pytrace=False)
     # `make expected` cannot overrule these: they are the scenario's own.
-    roots = story.placed((each.code, each.host) for each in report.judgement.findings if not each.cause)
+    roots = story.placed((each.code, each.host) for each in report.diagnosis.findings if not each.cause)
     assert roots == story.finds
 
 

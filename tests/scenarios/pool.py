@@ -118,14 +118,14 @@ class Pool:
         self._subnets.pop(get_ident(), None)
         self._playing.pop(get_ident(), None)
         self._lock.notify_all()
-        self._lock.wait_for(lambda: self._fitting() or not self._waiting)
-        for story in self._fitting():
+        self._lock.wait_for(lambda: self._stories_that_fit() or not self._waiting)
+        for story in self._stories_that_fit():
             if vacant := [index for index in _vacant(story) if index not in self._subnets.values()]:
                 self._subnets[get_ident()] = vacant[0]
                 return story
-        return next(iter(self._fitting()), None)
+        return next(iter(self._stories_that_fit()), None)
 
-    def _fitting(self) -> list[Story]:
+    def _stories_that_fit(self) -> list[Story]:
         """Return the scenarios that may start now. Beside another lab, an emulated node misses its time limits."""
         if any(story.vm for story in self._playing.values()):
             return []

@@ -15,13 +15,13 @@ from unittest.mock import patch
 
 from builders.evidence import keep_facts
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.phases import RECOVERY
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Finding
 from scenarios.story import ROOT, Story, all_stories, only_records, plays_all
 from scenarios.tier import release_tier
 
@@ -68,24 +68,24 @@ def save_recording(story: Story, archive: Path) -> None:
 
 
 def _save_expected(story: Story) -> None:
-    expected_of(story).write_text(described(judge_archive(facts_of(story))), encoding="utf-8")
+    expected_of(story).write_text(described(report_of_archive(facts_of(story))), encoding="utf-8")
 
 
 def described(report: Report) -> str:
     """Return the findings with their causes, the plan and the first screen. Each line stands alone in a diff."""
-    judgement, cluster = report.judgement, report.cluster
+    diagnosis, cluster = report.diagnosis, report.cluster
     sections: dict[str, Iterable[str]] = {
-        "Findings": map(_finding, judgement.findings),
-        "Could not tell": (f"{each.code}@{each.host}" for each in judgement.unknown),
-        "Plan": _plan(judgement),
+        "Findings": map(_finding, diagnosis.findings),
+        "Could not tell": (f"{each.code}@{each.host}" for each in diagnosis.unknown),
+        "Plan": _plan(diagnosis),
     }
     if cluster.allow or cluster.bound:
         unasked = replace(cluster, allow=frozenset(), bound={})
-        sections["Plan without the consents of the scenario"] = _plan(before_run(judged(unasked), unasked))
+        sections["Plan without the consents of the scenario"] = _plan(before_run(diagnosed(unasked), unasked))
     with patch.dict(os.environ, COLUMNS="120"):
         screen = report.text(None, full=False).strip("\n").splitlines()
     sections["First screen"] = [line for line in screen if not line.startswith("Manual: ")]  # a path of this machine
-    sections["What the findings say"] = _summaries(judgement.findings)
+    sections["What the findings say"] = _summaries(diagnosis.findings)
     sections["The steps with all consents, as --check predicts them"] = _predicted_steps(cluster)
     lines = (line for title, own in sections.items() for line in (f"## {title}", *own, ""))
     return "\n".join(line.rstrip() for line in lines)
@@ -108,20 +108,20 @@ def _summaries(findings: Iterable[Finding]) -> Iterator[str]:
 
 def _predicted_steps(cluster: Cluster) -> Iterator[str]:
     """Yield the steps of each phase with the arguments of their scripts, and then the findings that would be left."""
-    judgement = judged(cluster)
+    diagnosis = diagnosed(cluster)
     for turn in RECOVERY:
-        asked = {name for refusal in judgement.refusals for name in refusal.consent.split()}
+        asked = {name for refusal in diagnosis.refusals for name in refusal.consent.split()}
         if not asked <= cluster.allow:
             cluster = replace(cluster, allow=cluster.allow | asked)
-            judgement = judged(cluster)
-        steps = [step for step in judgement.steps if step.phase == turn.phase]
+            diagnosis = diagnosed(cluster)
+        steps = [step for step in diagnosis.steps if step.phase == turn.phase]
         for step in steps:
             yield f"{step.id}: {step.title}"
             yield from (f"    {name}: {_shortened(value)}" for name, value in sorted(step.args.items()) if value)
         if steps:
             cluster = predict(cluster, steps)
-            judgement = judged(cluster)
-    yield from (f"left: {finding.id}" for finding in judgement.findings)
+            diagnosis = diagnosed(cluster)
+    yield from (f"left: {finding.id}" for finding in diagnosis.findings)
 
 
 def _shortened(value: object) -> str:
@@ -132,11 +132,11 @@ def _shortened(value: object) -> str:
     return f"{text[:_LONGEST_VALUE]}… {sha256(text.encode()).hexdigest()[:8]}"
 
 
-def _plan(judgement: Judgement) -> Iterator[str]:
-    for step in judgement.steps:
+def _plan(diagnosis: Diagnosis) -> Iterator[str]:
+    for step in diagnosis.steps:
         consent = f", with consent {step.consent}" if step.consent else ""
         yield f"{step.kind}@{step.host} for {' '.join(step.codes)}{consent}: {step.title}"
-    for state, refusals in (("refused", judgement.refusals), ("undecided", judgement.undecided)):
+    for state, refusals in (("refused", diagnosis.refusals), ("undecided", diagnosis.undecided)):
         for refusal in refusals:
             consent = f", needs consent {refusal.consent}" if refusal.consent else ""
             yield f"{state} {refusal.kind}@{refusal.host} for {' '.join(refusal.codes)}{consent}: {refusal.reason}"

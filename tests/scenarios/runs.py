@@ -39,7 +39,7 @@ class Run:
 
     @property
     def findings(self) -> frozenset[tuple[str, str]]:
-        """(code, host) of everything that is wrong in the run's last judgement."""
+        """(code, host) of everything that is wrong in the run's last diagnosis."""
         return frozenset((f["code"], f["host"]) for f in self.report.get("findings", []))
 
     def steps(self, state: str) -> list[tuple[str, str]]:
@@ -49,7 +49,7 @@ class Run:
 
     @property
     def planned(self) -> list[tuple[str, str]]:
-        """(kind, host) of the plan in the last judgement."""
+        """(kind, host) of the plan in the last diagnosis."""
         return [(s["kind"], s["host"]) for s in self.report.get("steps", [])]
 
 

@@ -9,8 +9,8 @@ from typing import Any
 
 import pytest
 from builders.captured import FIXTURES, captured
+from builders.diagnosed import diagnose
 from builders.invariants import Impossible, validate
-from builders.judged import judge
 from builders.parsed import parsed_etcd
 from builders.without import TOOLS, without
 
@@ -63,7 +63,7 @@ def test_impossible_facts_are_not_judged(healthy: Cluster, layer: str, changes: 
     node = healthy.node("m1")
     changed = replace(node, **{layer: replace(getattr(node, layer), **changes)})
     with pytest.raises(Impossible, match=rule):
-        judge(replace(healthy, nodes=(changed,)))
+        diagnose(replace(healthy, nodes=(changed,)))
 
 
 def test_impossible_facts_are_not_built() -> None:

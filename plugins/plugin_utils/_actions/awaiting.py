@@ -7,8 +7,8 @@ from datetime import datetime, timezone
 
 from .._repair.step_report import Wait
 from .._run.applications_wait import ApplicationsWait
-from .._run.settling import may_get_api
-from ..model import Cluster, Judgement
+from .._run.recovery_wait import may_get_api
+from ..model import Cluster, Diagnosis
 from .evaluate import evaluate
 from .reads.read import Scope
 from .reads.workloads.applications_read import READ_AT
@@ -19,36 +19,36 @@ __all__ = ["await_api", "await_applications"]
 _PAUSE = 3  # seconds between two reads
 
 
-def await_api(work: StepBase, scope: Scope, seconds: int) -> tuple[Judgement, Cluster]:
+def await_api(work: StepBase, scope: Scope, seconds: int) -> tuple[Diagnosis, Cluster]:
     """Inspect the control plane again until an API server works or none can be expected. Return the last evaluation."""
     began, deadline = datetime.now(timezone.utc), time.monotonic() + seconds
-    judgement, cluster = evaluate(work, scope)
-    if not seconds or not may_get_api(judgement, cluster):
-        return judgement, cluster
+    diagnosis, cluster = evaluate(work, scope)
+    if not seconds or not may_get_api(diagnosis, cluster):
+        return diagnosis, cluster
     work.say("wait", f"waiting up to {seconds} s for an API server, to test the pods before their kubelets restart")
-    while may_get_api(judgement, cluster) and time.monotonic() < deadline:
+    while may_get_api(diagnosis, cluster) and time.monotonic() < deadline:
         time.sleep(_PAUSE)
-        work.look_again(())
-        judgement, cluster = evaluate(work, scope)
+        work.inspect_again(())
+        diagnosis, cluster = evaluate(work, scope)
     work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), "waited for an API server"))
-    return judgement, cluster
+    return diagnosis, cluster
 
 
 def await_applications(
-    work: StepBase, scope: Scope, seconds: int, judgement: Judgement, cluster: Cluster
-) -> tuple[Judgement, Cluster]:
+    work: StepBase, scope: Scope, seconds: int, diagnosis: Diagnosis, cluster: Cluster
+) -> tuple[Diagnosis, Cluster]:
     """Read the workloads again until none is worth waiting for, and return the last evaluation."""
     began = datetime.now(timezone.utc)
     repairs = (step.ended for step in work.store.steps() if step.ended and step.state == "done")
     wait = ApplicationsWait(int(began.timestamp()), seconds, max((int(at.timestamp()) for at in repairs), default=0))
     told: list[str] = []
-    while reason := wait.reason(judgement, cluster):
+    while reason := wait.reason(diagnosis, cluster):
         if reason not in told:
             told.append(reason)
             work.say("wait", f"waiting while applications make progress, because {reason}")
         time.sleep(_PAUSE)
         work.store.put_note(READ_AT, None)
-        judgement, cluster = evaluate(work, scope)
+        diagnosis, cluster = evaluate(work, scope)
     if told:
         work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), f"waited because {told[-1]}"))
-    return judgement, cluster
+    return diagnosis, cluster

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from .._run.store import RunStore
-from ..model import Cluster, Judgement, Outcome
+from ..model import Cluster, Diagnosis, Outcome
 from .reads.read import READS, Known, Read, Reader, Scope, load
 
 __all__ = ["LOCK", "evaluate", "last_shown", "with_unread"]
@@ -20,7 +20,7 @@ _SHOWN = "shown"  # the note of what only the last evaluation for the operator h
 load()
 
 
-def evaluate(work: Reader, scope: Scope, own: Mapping[str, Any] | None = None) -> tuple[Judgement, Cluster]:
+def evaluate(work: Reader, scope: Scope, own: Mapping[str, Any] | None = None) -> tuple[Diagnosis, Cluster]:
     """Make the reads that are due until none is, and judge. `own` sets fields of Cluster for this evaluation.
 
     A read that is still due after the last round gives "could not tell".
@@ -39,10 +39,10 @@ def evaluate(work: Reader, scope: Scope, own: Mapping[str, Any] | None = None) -
                 break
         else:
             left = [(read, item) for read in READS for item in _untried(read, known, tried)]
-        judgement = with_unread(known.judgement, known.cluster, left, "each answer led to another question")
+        diagnosis = with_unread(known.diagnosis, known.cluster, left, "each answer led to another question")
     if scope.is_shown:
         known.store.put_note(_SHOWN, {**known.own, "now": known.cluster.now})
-    return judgement, known.cluster
+    return diagnosis, known.cluster
 
 
 def last_shown(store: RunStore, scope: Scope) -> Known | None:
@@ -53,7 +53,7 @@ def last_shown(store: RunStore, scope: Scope) -> Known | None:
     return None if any(node.seen_at and node.seen_at > own["now"] for node in known.observed.hosts) else known
 
 
-def with_unread(judgement: Judgement, cluster: Cluster, left: Iterable[tuple[Read[Any], Any]], why: str) -> Judgement:
+def with_unread(diagnosis: Diagnosis, cluster: Cluster, left: Iterable[tuple[Read[Any], Any]], why: str) -> Diagnosis:
     """Add "could not tell" for each read that is due, with its item. The first host stands for the cluster."""
     first = next((node.name for node in (*cluster.masters, *cluster.hosts)), "")
     outcomes = dict.fromkeys(
@@ -67,7 +67,7 @@ def with_unread(judgement: Judgement, cluster: Cluster, left: Iterable[tuple[Rea
         )
         for read, item in left
     )
-    return replace(judgement, unknown=(*judgement.unknown, *outcomes), outcomes=(*judgement.outcomes, *outcomes))
+    return replace(diagnosis, unknown=(*diagnosis.unknown, *outcomes), outcomes=(*diagnosis.outcomes, *outcomes))
 
 
 def _untried(read: Read[Any], known: Known, tried: list[object]) -> list[Any]:

@@ -10,7 +10,7 @@ from .._diagnose.views.last_shutdown import last_shutdown, unclean
 from .._repair.step_report import Wait
 from .._transport.waiting import scaled
 from ..model import Cluster
-from .look import in_parallel, look, run_probe
+from .inspection import in_parallel, inspect_hosts, run_probe
 from .step_base import StepBase
 
 __all__ = ["BOOT_SECONDS", "await_machines", "awaited", "seconds_left"]
@@ -58,7 +58,7 @@ def await_machines(work: StepBase) -> None:
         work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), f"waited for {', '.join(late)} to boot"))
     if late or not all(cluster.node(host).reachable for host in hosts):
         for first in range(0, len(hosts), _AT_ONCE):
-            look(work, hosts[first : first + _AT_ONCE], work.variables)
+            inspect_hosts(work, hosts[first : first + _AT_ONCE], work.variables)
 
 
 def _booting(work: StepBase, hosts: list[str]) -> list[str]:

@@ -11,12 +11,12 @@ from typing import Any
 from .._run.evidence_archive import Archive, fact_files, read_archive
 from .._run.rerun import DEFAULT
 from .._run.store import RunStore
-from ..model import Cluster, Judgement, Outcome
+from ..model import Cluster, Diagnosis, Outcome
 from .evaluate import evaluate, last_shown, with_unread
 from .reads.read import READS, Known, NodeRead, Read, Reader, Scope
 from .reporting import Report, completed
 
-__all__ = ["facts_to_save", "judge_archive"]
+__all__ = ["facts_to_save", "report_of_archive"]
 
 
 def facts_to_save(work: Reader, store: RunStore, scope: Scope) -> dict[str, str]:
@@ -29,7 +29,7 @@ def facts_to_save(work: Reader, store: RunStore, scope: Scope) -> dict[str, str]
     return dict(fact_files(known.observed, unread))
 
 
-def judge_archive(path: Path, again: Sequence[str] = DEFAULT) -> Report:
+def report_of_archive(path: Path, again: Sequence[str] = DEFAULT) -> Report:
     """Return the diagnosis of the archive's facts, as of their time. Raises ArchiveError.
 
     `again` is the command that the report suggests for the repair.
@@ -41,9 +41,9 @@ def judge_archive(path: Path, again: Sequence[str] = DEFAULT) -> Report:
     with tempfile.TemporaryDirectory() as empty:
         known = Known(RunStore(Path(empty)), Scope("diagnosis", {}, {}), own)
         left = list(_never_made(archive, known))
-        judgement = with_unread(known.judgement, known.cluster, left, "the archive was saved without that")
-    judgement = completed(_with_lacking(judgement, archive), known.cluster, "diagnosis", inside)
-    return Report(judgement, known.cluster, "diagnosis", archive.run_id, again, inside)
+        diagnosis = with_unread(known.diagnosis, known.cluster, left, "the archive was saved without that")
+    diagnosis = completed(_with_lacking(diagnosis, archive), known.cluster, "diagnosis", inside)
+    return Report(diagnosis, known.cluster, "diagnosis", archive.run_id, again, inside)
 
 
 def _never_made(archive: Archive, known: Known) -> Iterator[tuple[Read[Any], Any]]:
@@ -56,9 +56,9 @@ def _never_made(archive: Archive, known: Known) -> Iterator[tuple[Read[Any], Any
             yield from ((read, item) for item in read.due(known))
 
 
-def _with_lacking(judgement: Judgement, archive: Archive) -> Judgement:
+def _with_lacking(diagnosis: Diagnosis, archive: Archive) -> Diagnosis:
     """Add "could not tell" for each host of which checks read facts that are newer than the archive."""
     why = "an earlier version of Kuberevive has saved the archive, without some facts that this version reads"
     vital = "the checks of these facts may be wrong"
     outcomes = [Outcome("read.facts", host, "could_not_tell", why, vital, has_run=False) for host in archive.lacking]
-    return replace(judgement, unknown=(*judgement.unknown, *outcomes), outcomes=(*judgement.outcomes, *outcomes))
+    return replace(diagnosis, unknown=(*diagnosis.unknown, *outcomes), outcomes=(*diagnosis.outcomes, *outcomes))

@@ -12,7 +12,7 @@ from .._repair.registry import KINDS
 from .._report.choices import in_one_line
 from .._report.progress import layer_of
 from .._run.store import RunStore
-from ..model import Cluster, Judgement
+from ..model import Cluster, Diagnosis
 from .screen import say
 
 __all__ = ["output_hint", "say_done", "say_found"]
@@ -22,27 +22,27 @@ _SAID = "said-without-a-plan"  # the note of the lines that say_found has printe
 
 
 def say_found(
-    store: RunStore, judgement: Judgement, cluster: Cluster, phases: Collection[str], hosts: Collection[str]
+    store: RunStore, diagnosis: Diagnosis, cluster: Cluster, phases: Collection[str], hosts: Collection[str]
 ) -> None:
     """Print, once in a run, what these phases find on these hosts, could not check, and will not repair."""
     said = [tuple(each) for each in store.note(_SAID) or ()]
-    new = [each for each in dict.fromkeys(_found(judgement, cluster, phases)) if each[1] in hosts and each not in said]
+    new = [each for each in dict.fromkeys(_found(diagnosis, cluster, phases)) if each[1] in hosts and each not in said]
     store.put_note(_SAID, [*said, *new])
     for layer, host, text in new:
         say(text, layer=layer, host=host)
 
 
-def _found(judgement: Judgement, cluster: Cluster, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
+def _found(diagnosis: Diagnosis, cluster: Cluster, phases: Collection[str]) -> Iterator[tuple[str, str, str]]:
     """Yield the layer, the host and the text of each line."""
     layers = layers_of()
-    for finding in judgement.findings:
+    for finding in diagnosis.findings:
         phase = KINDS[finding.repair].phase if finding.repair else layers.get(finding.code, "")
         if finding.severity != "info" and (phase in phases or finding.code == "host.unreachable"):
             yield phase.partition("_")[0], finding.host, f"found: {finding.summary}"
-    for outcome in judgement.unknown:
+    for outcome in diagnosis.unknown:
         if (layer := layers.get(outcome.code, "")) in phases:
             yield layer, outcome.host, f"could not check {outcome.code}: {outcome.why}"
-    for refusal in judgement.refusals:
+    for refusal in diagnosis.refusals:
         if refusal.kind in KINDS and KINDS[refusal.kind].phase in phases:
             yield layer_of(refusal.kind), refusal.host, f"refused: {in_one_line(refusal, cluster)}"
 

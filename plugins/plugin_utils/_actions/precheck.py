@@ -19,8 +19,8 @@ from .._repair.primitives.replace_pods.pod_replacement import Replacer, choice_o
 from .._repair.primitives.replace_pods.replace_args import ReplaceArgs
 from .._repair.registry import KINDS
 from .._repair.work import StepRefused, Work
-from .._run.judgement import judged
-from ..model import Cluster, Judgement, Refusal, Step
+from .._run.diagnosis import diagnosed
+from ..model import Cluster, Diagnosis, Refusal, Step
 
 __all__ = ["Obstacles", "obstacles", "with_obstacles", "without_unshown_pods"]
 
@@ -31,23 +31,23 @@ _LIMIT = 30  # seconds
 Obstacles = Mapping[tuple[str, str], Precheck]
 
 
-def obstacles(work: Work, judgement: Judgement, cluster: Cluster) -> Obstacles:
+def obstacles(work: Work, diagnosis: Diagnosis, cluster: Cluster) -> Obstacles:
     """Return what the nodes say about the repairs that only lack a consent."""
-    asking = [each for each in judgement.refusals if each.consent and not cluster.node(each.host).outside]
+    asking = [each for each in diagnosis.refusals if each.consent and not cluster.node(each.host).outside]
     found = {}
     listed: dict[str, list[ListedPod] | str] = {}
     for refusal in asking:
-        step = if_allowed(refusal, cluster, judgement.findings)
+        step = if_allowed(refusal, cluster, diagnosis.findings)
         if step is not None and "replaces" in step.args:
             found[refusal.host, refusal.consent] = _pods(work, step, listed)
     for refusal in [each for each in asking if KINDS[each.kind].precheck][:_MOST]:
-        step = if_allowed(refusal, cluster, judgement.findings)
+        step = if_allowed(refusal, cluster, diagnosis.findings)
         if step is not None and (why := _refused(work, step)):
             found[refusal.host, refusal.consent] = Precheck(why)
     return found
 
 
-def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
+def with_obstacles(diagnosis: Diagnosis, found: Obstacles) -> Diagnosis:
     """Add the pods to each question. A refusal with an obstacle names it and asks nothing, as do its dependants."""
 
     def told(refusal: Refusal) -> Refusal:
@@ -58,22 +58,22 @@ def with_obstacles(judgement: Judgement, found: Obstacles) -> Judgement:
         bound = bind_more(refusal.bound_consent, refusal.kind, refusal.host, covered)
         return replace(refusal, reason=added(refusal.reason, [count]), diff=(*refusal.diff, *pods), bound_consent=bound)
 
-    return replace(judgement, refusals=tuple(map(told, judgement.refusals)))
+    return replace(diagnosis, refusals=tuple(map(told, diagnosis.refusals)))
 
 
-def without_unshown_pods(work: Work, judgement: Judgement, cluster: Cluster) -> tuple[Judgement, Cluster]:
+def without_unshown_pods(work: Work, diagnosis: Diagnosis, cluster: Cluster) -> tuple[Diagnosis, Cluster]:
     """Judge again without the bound consents of each step that would replace a pod which its question did not list."""
     listed: dict[str, list[ListedPod] | str] = {}
     void: set[str] = set()
-    for step in (each for each in judgement.steps if each.bound_consent and "replaces" in each.args):
+    for step in (each for each in diagnosis.steps if each.bound_consent and "replaces" in each.args):
         found = _pods(work, step, listed)
         needed = names_in(bind_more(step.bound_consent, step.kind, step.host, found.covered))
         if found.obstacle or not all(is_covered(each, cluster.bound) for each in needed):
             void |= parsed(needed).keys()
     if not void:
-        return judgement, cluster
+        return diagnosis, cluster
     cluster = replace(cluster, bound={key: digests for key, digests in cluster.bound.items() if key not in void})
-    return judged(cluster), cluster
+    return diagnosed(cluster), cluster
 
 
 def _pods(work: Work, step: Step, listed: dict[str, list[ListedPod] | str]) -> Precheck:

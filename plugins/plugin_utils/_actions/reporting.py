@@ -1,4 +1,4 @@
-"""Complete a judgement for the operator, print it, and save its files. A run and a saved archive share this."""
+"""Complete a diagnosis for the operator, print it, and save its files. A run and a saved archive share this."""
 
 from __future__ import annotations
 
@@ -25,41 +25,41 @@ from .._report.terminal import Paint, Tone, plain, width
 from .._report.told import Told
 from .._run.forecast import after_check, before_run
 from .._run.rerun import DEFAULT
-from ..model import Cluster, Judgement
+from ..model import Cluster, Diagnosis
 from .precheck import with_obstacles
 
 __all__ = ["Published", "Report", "completed", "painted"]
 
 
 def completed(
-    judgement: Judgement, cluster: Cluster, show: str, inside: Collection[str] = (), observed: Judgement | None = None
-) -> Judgement:
+    diagnosis: Diagnosis, cluster: Cluster, show: str, inside: Collection[str] = (), observed: Diagnosis | None = None
+) -> Diagnosis:
     """Add what no step may depend on: the forecast, the prechecks, and the site's checks or the answers for a reboot.
 
     At the end of --check, `observed` judges the same facts without the predicted steps.
     """
     if show == "nothing":
-        return judgement
+        return diagnosis
     if observed is not None:
-        judgement = after_check(judgement, observed)
+        diagnosis = after_check(diagnosis, observed)
     elif show != "end":
-        judgement = _foretold(judgement, cluster, inside)
-    judgement = with_obstacles(judgement, cluster.prechecks)
+        diagnosis = _foretold(diagnosis, cluster, inside)
+    diagnosis = with_obstacles(diagnosis, cluster.prechecks)
     if cluster.asks_next_boot and show != "plan" and not cluster.predicted:
-        return with_outlook(judgement, cluster)
-    return with_site_results(judgement, cluster.site_results, cluster) if cluster.site_results else judgement
+        return with_outlook(diagnosis, cluster)
+    return with_site_results(diagnosis, cluster.site_results, cluster) if cluster.site_results else diagnosis
 
 
-def _foretold(judgement: Judgement, cluster: Cluster, inside: Collection[str]) -> Judgement:
-    """Add the forecast to the judgement. A bug in the forecast is only a warning: it must not stop a repair."""
+def _foretold(diagnosis: Diagnosis, cluster: Cluster, inside: Collection[str]) -> Diagnosis:
+    """Add the forecast to the diagnosis. A bug in the forecast is only a warning: it must not stop a repair."""
     try:
-        return before_run(judgement, cluster, inside)
+        return before_run(diagnosis, cluster, inside)
     except Exception as error:
         why = plain(f"{type(error).__name__}: {error}")
         Display().warning(
             f"the plan may list repairs as refused that earlier steps make possible; report this bug: {why}"
         )
-        return judgement
+        return diagnosis
 
 
 @dataclass(frozen=True)
@@ -72,9 +72,9 @@ class Published:
 
 @dataclass(frozen=True)
 class Report:
-    """A completed judgement, with what the run has done."""
+    """A completed diagnosis, with what the run has done."""
 
-    judgement: Judgement
+    diagnosis: Diagnosis
     cluster: Cluster
     # See the option of judge.
     show: str
@@ -88,8 +88,8 @@ class Report:
     waits: Sequence[Wait] = ()
     # What the command has printed before; None if no run has begun.
     told: Told | None = None
-    # At the end of --check: the judgement and the cluster without the predicted steps.
-    observed: tuple[Judgement, Cluster] | None = None
+    # At the end of --check: the diagnosis and the cluster without the predicted steps.
+    observed: tuple[Diagnosis, Cluster] | None = None
     # The archive that the run saves if it finds no cause.
     evidence: str = ""
     is_check: bool = False
@@ -99,7 +99,7 @@ class Report:
     @cached_property
     def inquiry(self) -> Inquiry | None:
         """Return what the verdict knows about symptoms without a cause, or None if there is none."""
-        return inquiry(self.judgement, self.cluster) if self.show in ("diagnosis", "end") else None
+        return inquiry(self.diagnosis, self.cluster) if self.show in ("diagnosis", "end") else None
 
     @property
     def _no_cause(self) -> no_cause.NoCause | None:
@@ -109,12 +109,12 @@ class Report:
     @property
     def end(self) -> tuple[str, str]:
         """Return the cluster's state, and why the exit code is 2, or "" if it is 0."""
-        return report.end(self.judgement, self.would, self.done, repairs=self.show == "end")
+        return report.end(self.diagnosis, self.would, self.done, repairs=self.show == "end")
 
     @property
     def is_needless(self) -> bool:
         """Tell whether this is a plan that no change follows. The report at the end of the run then says it all."""
-        has_steps = any(not self.inside or step.host in self.inside for step in self.judgement.steps)
+        has_steps = any(not self.inside or step.host in self.inside for step in self.diagnosis.steps)
         return self.show == "plan" and (self.is_check or not has_steps)
 
     @property
@@ -124,12 +124,12 @@ class Report:
         if self.is_needless:
             return told
         present = observed[0].findings if (observed := self._observed()) else ()
-        return told.with_items((*items_of(self.judgement, self.show, self.done), *present))
+        return told.with_items((*items_of(self.diagnosis, self.show, self.done), *present))
 
     def text(self, paint: Paint | None, *, full: bool, files: str = "") -> str:
         """Return the report for a terminal. `files` says where it is saved."""
         return as_text(
-            self.judgement,
+            self.diagnosis,
             self.cluster,
             show=self.show,
             full=full,
@@ -158,7 +158,7 @@ class Report:
         page = None if self.show == "nothing" else self._page(directory)
         saved = report.save(
             directory,
-            self.judgement,
+            self.diagnosis,
             self.cluster,
             would=self.would,
             done=self.done,
@@ -192,7 +192,7 @@ class Report:
     def _page(self, directory: Path) -> Page:
         logs = f"evidence-{self.run_id}.tar.gz"
         return page_of(
-            self.judgement,
+            self.diagnosis,
             self.cluster,
             run_id=self.run_id,
             is_check=self.is_check,
@@ -205,7 +205,7 @@ class Report:
             logs=logs if (directory / logs).exists() else "",
         )
 
-    def _observed(self) -> tuple[Judgement, Cluster] | None:
+    def _observed(self) -> tuple[Diagnosis, Cluster] | None:
         if self.observed is None or not self.cluster.site_results:
             return self.observed
         return with_site_results(self.observed[0], self.cluster.site_results, self.cluster), self.observed[1]

@@ -25,7 +25,7 @@
 # Optional: addons address at canary confs covered healthz image leaders more nodes peers stuck unasked unelected
 # Optional: blocked_by blocked_nodes works
 KR_SEEN=
-KR_NODES=${KR_ARG_NODES:-} KR_ADDONS=${KR_ARG_ADDONS:-} KR_LAST=${KR_ARG_BLOCKED_BY:-} KR_EXCUSE=
+KR_NODES=${KR_ARG_NODES:-} KR_ADDONS=${KR_ARG_ADDONS:-} KR_LAST=${KR_ARG_BLOCKED_BY:-} KR_BLOCKER=
 [ -z "$KR_LAST" ] || KR_ADDONS=
 
 # kr_not_fresh: print the wanted leases that are older than 25 s, unless they were renewed since the first poll: the
@@ -81,9 +81,9 @@ kr_read() {
 # kr_code_in RESPONSE: print the first HTTP code or error of curl in the response.
 kr_code_in() { printf '%s\n' "$1" | grep -E '^(@code=|curl: )' | head -n 1; }
 
-# kr_look: set KR_WAITS to the first thing that does not work yet, or to nothing, and KR_STALE to the old leases. Set
-# KR_FOR_OTHERS if that is one of the Nodes, for which no finding of this node is an excuse.
-kr_look() {
+# kr_find_pending: set KR_WAITS to the first thing that does not work yet, or to nothing, and KR_STALE to the old
+# leases. Set KR_FOR_OTHERS if that is one of the Nodes, whose wait no finding of this node explains.
+kr_find_pending() {
   local why table old addon
   KR_WAITS='' KR_STALE='' KR_FOR_OTHERS=''
   if [ -n "$KR_ARG_HEALTHZ" ] && ! kr_get /dev/null 3 "http://$KR_ARG_HEALTHZ/healthz" | grep -qx '@code=200'; then
@@ -119,12 +119,12 @@ kr_look() {
   done
 }
 
-# kr_look_in_order: as kr_look. Once all else works, go on with what an open problem may block.
-kr_look_in_order() {
-  kr_look
+# kr_find_pending_in_order: as kr_find_pending. Once all else works, go on with what an open problem may block.
+kr_find_pending_in_order() {
+  kr_find_pending
   [ -z "$KR_WAITS" ] && [ -n "$KR_LAST" ] || return 0
-  KR_NODES="$KR_NODES$NL${KR_ARG_BLOCKED_NODES:-}" KR_ADDONS=${KR_ARG_ADDONS:-} KR_EXCUSE=$KR_LAST KR_LAST=
-  kr_look
+  KR_NODES="$KR_NODES$NL${KR_ARG_BLOCKED_NODES:-}" KR_ADDONS=${KR_ARG_ADDONS:-} KR_BLOCKER=$KR_LAST KR_LAST=
+  kr_find_pending
 }
 
 KR_POLICY='refused by policy: '
@@ -276,7 +276,7 @@ kr_no_progress() {
     KR_NO_PROGRESS="there is no curl on this node to query it with"
     return 0
   fi
-  finding=$KR_EXCUSE
+  finding=$KR_BLOCKER
   [ -n "$finding${KR_FOR_OTHERS:-}" ] || finding=${KR_ARG_STUCK:-}
   [ -n "$finding" ] || return 1
   sign="${KR_WAITS%% after *} $(kr_started etcd) $(kr_started kube-apiserver)"
@@ -290,7 +290,7 @@ kr_begun=$KR_TICK
 KR_SIGN='' KR_MOVED=$KR_TICK KR_NO_PROGRESS='' KR_BACKOFF_AT=0
 while :; do
   kr_forget_unanswered
-  kr_look_in_order
+  kr_find_pending_in_order
   kr_tick
   kr_took=$((KR_TICK - kr_begun))
   if [ "$KR_TICK" -ge "$KR_BACKOFF_AT" ]; then

@@ -24,16 +24,16 @@ from .._inspect.edits.history import History
 from .._inspect.kubelet.admission import Admission
 from .._inspect.records import printable
 from .._repair.registry import KINDS
-from .._repair.step_report import Part, StepReport, StepState
-from .._repair.trial_partners import was_partner
+from .._repair.step_report import StepReport, StepResult, StepState
+from .._repair.trial_additions import was_added_to_trial
 from .._repair.work import OpenTrial, StepRefused, StepStopped
 from .._report.meter import Meter
 from .._report.progress import layer_of
 from .._run import run_lock
+from .._run.diagnosis import cluster_of, findings_of, settings_of
 from .._run.groups import control_plane, groups_of
-from .._run.judgement import cluster_of, findings_of, settings_of
 from .._run.proving import failing_hosts
-from .._run.settling import wait_args
+from .._run.recovery_wait import wait_args
 from .._run.store import RunStore
 from .._sh.arguments import lacking
 from .._sh.step_text import assignments, joined, unguarded
@@ -42,11 +42,11 @@ from .._transport.channel import ask, is_streaming
 from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..codec import to_plain
-from ..model import Cluster, Finding, Judgement, Step
+from ..model import Cluster, Diagnosis, Finding, Step
 from . import screen
 from .evaluate import LOCK, evaluate
 from .health_tests.canary import renew_canary
-from .look import look
+from .inspection import inspect_hosts
 from .reads.admission_read import read_admission
 from .reads.history_read import history_of
 from .reads.read import Purpose, Scope
@@ -55,7 +55,7 @@ __all__ = ["StepBase"]
 
 _HUNG = 180  # seconds for which a process may wait for a disk
 _GRACE = 30  # seconds that the trap of a step has to restore files after the time limit of the step
-_AGAIN = 10  # nodes with a failed function that are inspected again at once
+_AGAIN = 10  # nodes with a failed health test that are inspected again at once
 _CANARY = 30  # seconds in which a canary must start to show that a repair has helped
 _LOCK = "run_lock.sh"
 _LOCK_LIMIT = 20  # seconds to take or renew the lock of the cluster on one node
@@ -76,7 +76,7 @@ class StepBase(ActionBase):
     KIND: str = ""
     # Seconds that one script may take on the node, since its last progress.
     LIMIT: int = 600
-    # The trials of which this step is a partner.
+    # The trials of which this step is a further correction.
     open_trials: tuple[OpenTrial, ...] = ()
     # The variables with the options of a repair that is called as a module. Its trial needs their consents.
     module_settings: dict[str, Any] | None = None
@@ -102,14 +102,14 @@ class StepBase(ActionBase):
     def do(self, step: Step, task_vars: dict[str, Any]) -> dict[str, Any]:
         """Apply a planned step. Returns the result of the task."""
         self.begin(step.host, task_vars)
-        if not self.open_trials and was_partner(self, step):
+        if not self.open_trials and was_added_to_trial(self, step):
             return {"changed": False, "lines": [], "backup": "", "msg": f"{step.title}: done with an earlier step"}
         began = datetime.now(timezone.utc)
-        done, refused, more = Part(), "", dict[str, Any]()
+        done, refused, more = StepResult(), "", dict[str, Any]()
         try:
             if self._task.check_mode:
                 self.store.add_effect(step)
-                done = Part(changed=True)
+                done = StepResult(changed=True)
             else:
                 self._refuse_if_unsafe(step.args)
                 self._has_lock = self._cannot_wait()
@@ -176,7 +176,7 @@ class StepBase(ActionBase):
                 "stopped", f"the same step failed on {where}, so the working components of this node are not changed"
             )
 
-    def apply(self, step: Step) -> Iterator[Part]:
+    def apply(self, step: Step) -> Iterator[StepResult]:
         """Apply the step, and yield the result of each part (see outcome). By default, run the kind's scripts."""
         yield self.outcome(self.pipe(KINDS[self.KIND].scripts, step.args), step.title)
 
@@ -221,10 +221,10 @@ class StepBase(ActionBase):
         """Return the cluster as it was last inspected."""
         return cluster_of(self.store, groups_of(self._vars), self._settings(), False)
 
-    def look_again(self, hosts: Iterable[str]) -> None:
+    def inspect_again(self, hosts: Iterable[str]) -> None:
         """Inspect this host, the control plane and the first few of these hosts again."""
         central = control_plane(groups_of(self._vars))
-        look(self, list(dict.fromkeys([self.host, *central, *list(hosts)[:_AGAIN]])), self._vars)
+        inspect_hosts(self, list(dict.fromkeys([self.host, *central, *list(hosts)[:_AGAIN]])), self._vars)
 
     def scope(self, purpose: Purpose) -> Scope:
         """Return the scope of an evaluation with this task's variables."""
@@ -233,12 +233,12 @@ class StepBase(ActionBase):
     def _settings(self) -> dict[str, Any]:
         return self.module_settings or settings_of(self._templar, self._vars)
 
-    def evaluate(self, purpose: Purpose) -> tuple[Judgement, Cluster]:
+    def evaluate(self, purpose: Purpose) -> tuple[Diagnosis, Cluster]:
         """Make the follow-up reads that are due, and judge."""
         return evaluate(self, self.scope(purpose))
 
-    def judgement_now(self) -> tuple[Judgement, Cluster]:
-        """Inspect and evaluate again. Where a function failed, a canary is replaced first."""
+    def diagnosis_now(self) -> tuple[Diagnosis, Cluster]:
+        """Inspect and evaluate again. Where a health test failed, a canary is replaced first."""
         with self.store.locked(LOCK):  # steps on several nodes may be on trial at once
             known = self.cluster_known()
             breaking = [each for each in findings_of(known)[0] if broken_by(each)]
@@ -246,7 +246,7 @@ class StepBase(ActionBase):
             for host in hosts:
                 if canary := known.pod_canaries.get(host):
                     renew_canary(self, self.store, known.node(host), _CANARY, garbage=bool(canary.garbage))
-            self.look_again(hosts)
+            self.inspect_again(hosts)
         return self.evaluate("trial")
 
     def repeat_test_writes(self) -> None:
@@ -259,11 +259,11 @@ class StepBase(ActionBase):
             self.store.put_proof(self.host, values["canary_state"], values.get("canary", ""))
 
     def cluster_now(self) -> Cluster:
-        """Return the cluster of judgement_now."""
-        return self.judgement_now()[1]
+        """Return the cluster of diagnosis_now."""
+        return self.diagnosis_now()[1]
 
     def findings_now(self) -> tuple[Finding, ...]:
-        """Return the findings of judgement_now, also those that the operator has accepted."""
+        """Return the findings of diagnosis_now, also those that the operator has accepted."""
         return findings_of(self.cluster_now())[0]
 
     def apply_other(self, step: Step, trials: tuple[OpenTrial, ...] = ()) -> dict[str, Any]:
@@ -272,20 +272,20 @@ class StepBase(ActionBase):
         other.KIND, other.LIMIT, other.open_trials = step.kind, KINDS[step.kind].limit, trials
         return other.do(step, self._vars)
 
-    def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
-        """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""
+    def apply_further_correction(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
+        """Apply and report another step, of any host, as a further correction in these trials. Tell if it worked."""
         self.say(layer_of(self.KIND), f"that alone has not helped; also trying on {step.host}: {step.title}")
         result = self.apply_other(step, trials)
         self.say(layer_of(step.kind), result["msg"], step.host)
         return not result.get("failed")
 
     def proofs_known(self) -> tuple[Proof, ...]:
-        """Return what was last known about the functions of the cluster."""
+        """Return what was last known about the health tests."""
         cluster = self.cluster_known()
         return proofs(cluster, findings_of(cluster)[0])
 
     def proofs_now(self) -> tuple[Proof, ...]:
-        """Test the functions of the cluster again, and return the results."""
+        """Repeat the health tests, and return the results."""
         cluster = self.cluster_now()
         return proofs(cluster, findings_of(cluster)[0])
 
@@ -401,7 +401,9 @@ class StepBase(ActionBase):
 
         A busy host gets a second connection, because the lock is renewed while a script runs.
         """
-        if self.open_trials and self._there.get(self.host) is not self:  # a partner on another host than the task's
+        if (
+            self.open_trials and self._there.get(self.host) is not self
+        ):  # a further correction on another host than the task's
             at = at or self.host
         host, before = at or self.host, self._busy
         key = f"{host} {before.count(host)}" if host in before else at
@@ -427,7 +429,7 @@ class StepBase(ActionBase):
         if found := re.fullmatch(r"([0-9]{1,18}) ([0-9]{1,18}) (.+)", printable(said)):
             self.progress(at, found[3], int(found[1]), int(found[2]))
 
-    def outcome(self, answer: Answer, title: str) -> Part:
+    def outcome(self, answer: Answer, title: str) -> StepResult:
         """Convert a script's answer to a Part, or raise StepRefused. `title` begins the message of a failure."""
         if answer.refused and not answer.late:
             raise StepRefused(*answer.refused, answer.values.get("consent", ""))
@@ -436,7 +438,9 @@ class StepBase(ActionBase):
             why = " / ".join((answer.rest or answer.lines)[-3:]) or f"exit code {answer.rc}"
         failed = f"{title}: {why}" if why else ""
         lines, passing, to_do = tuple(answer.lines), tuple(answer.passing), tuple(answer.to_do)
-        return Part(answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing, to_do=to_do)
+        return StepResult(
+            answer.changed, lines, answer.backup, failed, tuple(answer.diff), passing=passing, to_do=to_do
+        )
 
     def _evictions(self, host: str) -> list[str]:
         """Return the sh assignment of the kubelet's thresholds for kr_must_stay, or none if they are unknown."""

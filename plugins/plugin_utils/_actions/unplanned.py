@@ -14,14 +14,14 @@ from .._repair.guards.volume_gate import unseen_workers
 from .._repair.planner.module_options import answer_to_options
 from .._repair.registry import KINDS, StepKind
 from .._report.choices import in_one_line
+from .._run.diagnosis import settings_of
 from .._run.groups import control_plane, groups_of, hosts_of
-from .._run.judgement import settings_of
 from .._run.preflight import problems
 from .._run.store import RunStore
 from .._run.variables import typed
-from ..model import LAYERS, Cluster, Finding, Judgement, Node, Step
+from ..model import LAYERS, Cluster, Diagnosis, Finding, Node, Step
 from .evaluate import evaluate
-from .look import look
+from .inspection import inspect_hosts
 from .reads.read import Scope
 from .step_base import StepBase
 
@@ -46,23 +46,23 @@ def repair(work: StepBase, task_vars: dict[str, Any]) -> dict[str, Any]:
     store = RunStore.of_this_run()
     # Steps that are applied to one node at a time are planned after the previous node is finished.
     with store.locked(f"alone-{kind.kind}") if kind.alone else nullcontext():
-        judgement, cluster = _evaluated(work, kind, Scope("module", groups, settings, host=host), task_vars)
-        findings = [f for f in judgement.findings if (f.host, f.repair) == (host, kind.kind)]
+        diagnosis, cluster = _evaluated(work, kind, Scope("module", groups, settings, host=host), task_vars)
+        findings = [f for f in diagnosis.findings if (f.host, f.repair) == (host, kind.kind)]
         found = {"findings": [_shown(f) for f in findings]}
         batch = [host] if work._task.run_once else task_vars.get("ansible_play_hosts_all") or [host]
-        if answer := answer_to_options(kind, host, cluster, judgement, batch):
+        if answer := answer_to_options(kind, host, cluster, diagnosis, batch):
             return {"changed": False, "lines": [], **answer, **found}
-        if refusal := next((r for r in judgement.refusals if (r.host, r.kind) == (host, kind.kind)), None):
+        if refusal := next((r for r in diagnosis.refusals if (r.host, r.kind) == (host, kind.kind)), None):
             return {"failed": True, "changed": False, "msg": f"refused: {in_one_line(refusal, cluster)}", **found}
-        if step := next((s for s in judgement.steps if (s.host, s.kind) == (host, kind.kind)), None):
+        if step := next((s for s in diagnosis.steps if (s.host, s.kind) == (host, kind.kind)), None):
             try:
-                return {**_apply(work, step, cluster.node(host), judgement, task_vars), **found}
+                return {**_apply(work, step, cluster.node(host), diagnosis, task_vars), **found}
             finally:
                 work.unlock()
-        return {"changed": False, "lines": [], **_result_without_step(judgement, kind, host), **found}
+        return {"changed": False, "lines": [], **_result_without_step(diagnosis, kind, host), **found}
 
 
-def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str, Any]) -> tuple[Judgement, Cluster]:
+def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str, Any]) -> tuple[Diagnosis, Cluster]:
     """Inspect and judge as a recovery of the play's hosts does: each once, and then the host and the control plane.
 
     Other workers are inspected if the step may let their pods start.
@@ -74,24 +74,24 @@ def _evaluated(work: StepBase, kind: StepKind, scope: Scope, task_vars: dict[str
     in_play = set(task_vars.get("ansible_play_hosts_all") or ()) - expected_down(scope.settings) - set(hosts)
     work.begin(scope.host, task_vars)
     try:
-        look(work, hosts, task_vars, sections, _AGE)
-        _look_once(work, [name for name in hosts_of(scope.groups) if name in in_play], task_vars, sections)
-        judgement, cluster = evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
-        is_due = any((step.host, step.kind) == (scope.host, kind.kind) for step in judgement.steps)
+        inspect_hosts(work, hosts, task_vars, sections, _AGE)
+        _inspect_once(work, [name for name in hosts_of(scope.groups) if name in in_play], task_vars, sections)
+        diagnosis, cluster = evaluate(work, scope, {"asks_next_boot": True} if is_of_boot else {})
+        is_due = any((step.host, step.kind) == (scope.host, kind.kind) for step in diagnosis.steps)
         if is_due and (workers := unseen_workers(kind, cluster.node(scope.host), cluster)):
-            _look_once(work, workers, task_vars, sections)
+            _inspect_once(work, workers, task_vars, sections)
             return evaluate(work, scope)
-        return judgement, cluster
+        return diagnosis, cluster
     finally:
         work.leave()
 
 
-def _look_once(work: StepBase, hosts: list[str], task_vars: dict[str, Any], sections: tuple[str, ...]) -> None:
+def _inspect_once(work: StepBase, hosts: list[str], task_vars: dict[str, Any], sections: tuple[str, ...]) -> None:
     """Inspect those of the hosts that this run has not inspected yet."""
     with work.store.locked("play-inspected"):
         new = [name for name in hosts if work.store.node(name) is None]
         for first in range(0, len(new), _AT_ONCE):
-            look(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
+            inspect_hosts(work, new[first : first + _AT_ONCE], task_vars, sections, _AGE)
 
 
 def _settings_of_task(work: StepBase, kind: StepKind, task_vars: dict[str, Any]) -> dict[str, Any]:
@@ -99,10 +99,10 @@ def _settings_of_task(work: StepBase, kind: StepKind, task_vars: dict[str, Any])
     return {**settings_of(work._templar, task_vars), **_options(kind, work._task.args)}
 
 
-def _apply(work: StepBase, step: Step, node: Node, judgement: Judgement, task_vars: dict[str, Any]) -> dict[str, Any]:
+def _apply(work: StepBase, step: Step, node: Node, diagnosis: Diagnosis, task_vars: dict[str, Any]) -> dict[str, Any]:
     """Apply the step, then start what it stopped, even after a failure. What was down before is not started."""
     result, then = work.do(step, task_vars), KINDS[step.kind].then
-    here = [each for each in judgement.steps if each.host == step.host and each is not step]
+    here = [each for each in diagnosis.steps if each.host == step.host and each is not step]
     start = next((each for each in here if each.kind == then), None)
     if start is None or "refused" in result or node.kubelet is None or not node.kubelet.running:
         return result
@@ -131,11 +131,11 @@ def _shown(finding: Finding) -> dict[str, str]:
     return {"code": finding.code, "severity": finding.severity, "summary": finding.summary}
 
 
-def _result_without_step(judgement: Judgement, kind: StepKind, host: str) -> dict[str, Any]:
+def _result_without_step(diagnosis: Diagnosis, kind: StepKind, host: str) -> dict[str, Any]:
     """Return the task result when no step is planned: a failure if it is unknown whether one is needed."""
     layer = kind.phase.partition("_")[0]
-    unknown = [o for o in judgement.unproven if o.host == host and o.code.partition(".")[0] == layer]
-    gone = next((f.summary for f in judgement.findings if (f.host, f.code) == (host, "host.unreachable")), "")
+    unknown = [o for o in diagnosis.unproven if o.host == host and o.code.partition(".")[0] == layer]
+    gone = next((f.summary for f in diagnosis.findings if (f.host, f.code) == (host, "host.unreachable")), "")
     if gone or unknown:
         return {"failed": True, "msg": gone or f"it is unknown whether this repair is needed: {unknown[0].why}"}
     return {"msg": "nothing to do"}

@@ -27,7 +27,7 @@ def outdated(stored: Sequence[Receipt], new: Receipt, days: int, weeks: int) -> 
     """Return the backups that the new one makes needless. stored: all of the location, the oldest first.
 
     Proven backups are counted apart from the later unproven ones, and only a proven one removes any of them. One whose
-    trial only started etcd, before 2.0.0, counts as proven: a site may have no better one.
+    test restore only started etcd, before 2.0.0, counts as proven: a site may have no better one.
     """
     receipts = [each for each in stored if each.fingerprints and new.fingerprints and is_same_cluster(each, new)]
     proven = [each for each in receipts if each.is_proven]

@@ -9,7 +9,7 @@ from datetime import datetime, timezone
 from functools import cache
 from pathlib import Path
 
-from ..model import LAYERS, Cluster, Finding, Judgement, Refusal, Step, once
+from ..model import LAYERS, Cluster, Diagnosis, Finding, Refusal, Step, once
 from .addons.faults import fault_of
 from .common.clues import MEANS, SYMPTOM_CODES, Clues, Means, Part, joined
 from .common.enumerations import briefly
@@ -42,15 +42,15 @@ class Inquiry:
     causes: tuple[str, ...]
 
 
-def inquiry(judgement: Judgement, cluster: Cluster) -> Inquiry | None:
+def inquiry(diagnosis: Diagnosis, cluster: Cluster) -> Inquiry | None:
     """Return what the general means say about the unsolved symptoms, or None if there is none."""
-    if not (left := unsolved(judgement, cluster)):
+    if not (left := unsolved(diagnosis, cluster)):
         return None
-    paths = _paths(judgement, cluster)
+    paths = _paths(diagnosis, cluster)
     found_by_means = (clues_of(cluster, symptom) for symptom, __ in paths)
     hosts = dict.fromkeys(host for __, path in paths for host in path.hosts)
     own_repairs = Clues(differences=tuple(_own_repairs(hosts, cluster)))
-    clues = joined((own_repairs, *found_by_means, _passed(judgement, hosts), new_lines(paths, cluster)))
+    clues = joined((own_repairs, *found_by_means, _passed(diagnosis, hosts), new_lines(paths, cluster)))
     is_starting = all(found.settling and makes_progress(found, cluster) for found in left)
     path_by_symptom = dict(paths)
     causes = tuple(_known_cause(found, path_by_symptom.get(found), cluster) for found in left)
@@ -81,38 +81,38 @@ def _own_repairs(hosts: Iterable[str], cluster: Cluster) -> Iterator[Part]:
             yield Part("Kuberevive itself", f"has changed {host} in the last day: {', '.join(repairs)}", host)
 
 
-def _passed(judgement: Judgement, hosts: Collection[str]) -> Clues:
+def _passed(diagnosis: Diagnosis, hosts: Collection[str]) -> Clues:
     """Rule out the layers in which each check has given a good result on these hosts."""
     layers = layers_of()
-    own = [outcome for outcome in judgement.outcomes if outcome.host in hosts and outcome.code in layers]
+    own = [outcome for outcome in diagnosis.outcomes if outcome.host in hosts and outcome.code in layers]
     passed = {layers[outcome.code] for outcome in own if outcome.state == "ok"}
     passed -= {layers[outcome.code] for outcome in own if outcome.state in ("found", "could_not_tell")}
     names = ", ".join(layer for layer in LAYERS if layer in passed)
     return Clues(ruled_out=(Part(f"the checks of {names}", f"pass on {briefly(list(hosts))}"),) if names else ())
 
 
-def unsolved(judgement: Judgement, cluster: Cluster) -> list[Finding]:
+def unsolved(diagnosis: Diagnosis, cluster: Cluster) -> list[Finding]:
     """Return the symptoms for which no repair is left to try or to allow."""
-    possible = (no for no in judgement.refusals if no.consent or no.later)
-    offers: list[Step | Refusal] = [*judgement.steps, *judgement.undecided, *possible]
+    possible = (no for no in diagnosis.refusals if no.consent or no.later)
+    offers: list[Step | Refusal] = [*diagnosis.steps, *diagnosis.undecided, *possible]
     untried = (offer for offer in offers if (offer.kind, offer.host) not in cluster.attempts)
     covered = {(code, offer.host) for offer in untried for code in offer.codes}
-    return [found for found in symptoms(judgement.findings, cluster) if (found.code, found.host) not in covered]
+    return [found for found in symptoms(diagnosis.findings, cluster) if (found.code, found.host) not in covered]
 
 
-def logs_to_read(judgement: Judgement, cluster: Cluster) -> dict[str, set[str]]:
+def logs_to_read(diagnosis: Diagnosis, cluster: Cluster) -> dict[str, set[str]]:
     """Map each host on the path of an unsolved symptom, and each peer, to its failing pods."""
     wanted: dict[str, set[str]] = {}
-    for __, path in _paths(judgement, cluster):
+    for __, path in _paths(diagnosis, cluster):
         for host in (*path.hosts[:1], *path.peers, *path.hosts, *path.central):
             wanted.setdefault(host, set()).update(path.pods_on(host))
     return wanted
 
 
-def _paths(judgement: Judgement, cluster: Cluster) -> list[tuple[Finding, LogPath]]:
-    alike = grouped((found.code, found) for found in unsolved(judgement, cluster)).values()
+def _paths(diagnosis: Diagnosis, cluster: Cluster) -> list[tuple[Finding, LogPath]]:
+    alike = grouped((found.code, found) for found in unsolved(diagnosis, cluster)).values()
     chosen = (found for same in alike for found in same[:_FOLLOWED])
-    return [(found, path_of(found, clues_of(cluster, found).failing, judgement.findings, cluster)) for found in chosen]
+    return [(found, path_of(found, clues_of(cluster, found).failing, diagnosis.findings, cluster)) for found in chosen]
 
 
 @cache

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import fields, replace
 
-from ..model import Cluster, Finding, Judgement, Node, Outcome
+from ..model import Cluster, Diagnosis, Finding, Node, Outcome
 from .boot.differences import WORKLOADS
 from .causes import causes_of
-from .cold.answers import Answer, Outlook, Reason, RebootJudgement
+from .cold.answers import Answer, Outlook, Reason, RebootDiagnosis
 from .cold.limit import limit_of
 from .cold.quorum import after_cold_start, during_reboot, margin
 from .cold.survived import is_survived
@@ -17,7 +17,7 @@ from .common.enumerations import briefly
 from .common.grouping import grouped
 from .common.node_gates import is_gone
 from .common.sizes import age
-from .engine import judge, load
+from .engine import diagnose, load
 from .views.backups import last_backup
 from .views.coverage import coverage
 from .views.working_apiservers import serving
@@ -27,16 +27,16 @@ __all__ = ["with_outlook"]
 _OLD_BACKUP = 7  # days
 
 
-def with_outlook(judgement: Judgement, cluster: Cluster) -> RebootJudgement:
-    """Add the answers to a judgement of the next boot.
+def with_outlook(diagnosis: Diagnosis, cluster: Cluster) -> RebootDiagnosis:
+    """Add the answers to a diagnosis of the next boot.
 
     With --limit, only its hosts are answered for, and the quorum in place of the cluster.
     """
     own = [node for node in cluster.hosts if not node.is_etcd_only or cluster.is_etcd_host(node)]
     asked = [node for node in own if not node.outside]
-    known, shared = {finding.id: finding for finding in judgement.findings}, _of_the_cluster()
-    findings = grouped(("" if finding.code in shared else finding.host, finding) for finding in judgement.findings)
-    unknown = grouped(("" if outcome.code in shared else outcome.host, outcome) for outcome in judgement.unproven)
+    known, shared = {finding.id: finding for finding in diagnosis.findings}, _of_the_cluster()
+    findings = grouped(("" if finding.code in shared else finding.host, finding) for finding in diagnosis.findings)
+    unknown = grouped(("" if outcome.code in shared else outcome.host, outcome) for outcome in diagnosis.unproven)
 
     def answer(name: str) -> Answer:
         return _answer(name, findings.get(name, ()), unknown.get(name, ()), known, cluster)
@@ -49,8 +49,8 @@ def with_outlook(judgement: Judgement, cluster: Cluster) -> RebootJudgement:
         outlook = Outlook(nodes, quorum=during_reboot(cluster, [node.name for node in asked]))
     else:
         outlook = Outlook(nodes, cluster=_cold_start(cluster, answer(""), nodes))
-    return RebootJudgement(
-        **{field.name: getattr(judgement, field.name) for field in fields(Judgement)}, outlook=outlook
+    return RebootDiagnosis(
+        **{field.name: getattr(diagnosis, field.name) for field in fields(Diagnosis)}, outlook=outlook
     )
 
 
@@ -146,7 +146,7 @@ def _unlisted(cluster: Cluster) -> Iterator[Reason]:
 
 def _expiries(cluster: Cluster) -> Iterator[Reason]:
     """Yield a note for each kind of certificate that expires soon."""
-    findings, __ = judge(cluster, ("pki", "kubelet"))
+    findings, __ = diagnose(cluster, ("pki", "kubelet"))
     for code, same in grouped(
         (finding.code, finding) for finding in findings if finding.code.endswith("_near_expiry")
     ).items():

@@ -1,6 +1,6 @@
 """Turn the results of a site's checks into findings.
 
-The findings join a judgement after planning, so no repair, cause or wait can depend on a site's check.
+The findings join a diagnosis after planning, so no repair, cause or wait can depend on a site's check.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from typing import cast, get_args
 
 from .._inspect.site_checks.definitions import SiteCheck
 from .._inspect.site_checks.site import SiteResult
-from ..model import Cluster, Finding, Judgement, Node, Outcome, Severity
+from ..model import Cluster, Diagnosis, Finding, Node, Outcome, Severity
 from .accepted import marked, set_aside
 
 __all__ = ["SiteFinding", "applies", "with_site_results"]
@@ -31,8 +31,8 @@ def applies(check: SiteCheck, node: Node, cluster: Cluster) -> bool:
     return any(cluster.is_etcd_host(node) if role == "etcd" else role in node.groups for role in check.roles)
 
 
-def with_site_results(judgement: Judgement, results: Mapping[str, Sequence[SiteResult]], cluster: Cluster) -> Judgement:
-    """Return the judgement with the findings and outcomes of each host's results added."""
+def with_site_results(diagnosis: Diagnosis, results: Mapping[str, Sequence[SiteResult]], cluster: Cluster) -> Diagnosis:
+    """Return the diagnosis with the findings and outcomes of each host's results added."""
     findings, outcomes = [], []
     for host, own in results.items():
         for result in own:
@@ -41,10 +41,10 @@ def with_site_results(judgement: Judgement, results: Mapping[str, Sequence[SiteR
                 findings.append(_finding(host, result))
     findings.sort(key=lambda finding: get_args(Severity).index(finding.severity))
     added = replace(
-        judgement,
-        findings=(*judgement.findings, *marked(findings, cluster)),
-        outcomes=(*judgement.outcomes, *outcomes),
-        unknown=(*judgement.unknown, *(outcome for outcome in outcomes if outcome.state == "could_not_tell")),
+        diagnosis,
+        findings=(*diagnosis.findings, *marked(findings, cluster)),
+        outcomes=(*diagnosis.outcomes, *outcomes),
+        unknown=(*diagnosis.unknown, *(outcome for outcome in outcomes if outcome.state == "could_not_tell")),
     )
     return set_aside(added)
 

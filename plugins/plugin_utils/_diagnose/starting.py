@@ -14,7 +14,7 @@ from .apiserver.webhooks import unanswered
 from .common.failure_rules import search
 from .edits.components import COMPONENTS_OF, failed_component
 from .edits.failure import COMPONENTS, RUNTIME, Failure, broken, failure_of
-from .logs.complaints import complaint_behind
+from .logs.logged_errors import error_behind
 from .views.runtime_programs import broken_program
 from .workloads.addons import STARTING, unserved
 from .workloads.pods import obstacles, pods_of
@@ -148,7 +148,7 @@ def has_recurred_since(finding: Finding, cluster: Cluster, moment: datetime) -> 
 def repeats(finding: Finding, cluster: Cluster) -> bool:
     """Tell whether the error behind the finding has come again, although nothing that is starting can cause it."""
     node = cluster.node(finding.host)
-    if (complaint := complaint_behind(finding, cluster)) and not complaint.may_pass:
+    if (logged_error := error_behind(finding, cluster)) and not logged_error.may_pass:
         return True
     if search(finding.reason, "program_absent"):
         return True

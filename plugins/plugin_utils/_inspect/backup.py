@@ -134,9 +134,9 @@ class Blob:
 
 @dataclass(frozen=True)
 class Proof:
-    """What a trial of the backup has shown."""
+    """What a test restore of the backup has shown."""
 
-    # Empty if the trial proved the backup.
+    # Empty if the test restore proved the backup.
     problems: tuple[str, ...] = ()
     # What a restore needs besides the backup.
     limits: tuple[str, ...] = ()
@@ -149,11 +149,11 @@ class Proof:
     objects: dict[str, int] = field(default_factory=dict)
     # How many of those objects do not belong to Kubernetes itself.
     own: int = 0
-    # The number of kinds that an API server has listed. 0 before 2.0.0, whose trial only started etcd.
+    # The number of kinds that an API server has listed. 0 before 2.0.0, whose test restore only started etcd.
     kinds: int = 0
-    # The number of records that such a trial decrypted itself.
+    # The number of records that such a test restore decrypted itself.
     decrypted: int | None = None
-    # The one of the problems that no later trial can test: the snapshot's member did not agree with a majority.
+    # The one of the problems that no later test restore can test: the snapshot's member did not agree with a majority.
     disagreement: str = ""
 
 
@@ -214,7 +214,7 @@ class Receipt:
 
     @property
     def is_proven(self) -> bool:
-        """Tell whether the backup's trial restore succeeded."""
+        """Tell whether the backup's test restore succeeded."""
         return self.proof is not None and not self.proof.problems
 
 

@@ -30,7 +30,7 @@ LIMITS: dict[str, int] = {
     "rbac": 15,
     "controllers": 18,
 }
-# Time limits for the second look, which only a node with a problem and its peers get (_actions/reads).
+# Time limits for the follow-up read, which only a node with a problem and its peers get (_actions/reads).
 SECOND: dict[str, int] = {
     "changes": 25,
     "stored": 30,

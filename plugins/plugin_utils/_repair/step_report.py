@@ -10,14 +10,14 @@ from ..model import Step
 from .binding import bind
 from .registry import KINDS
 
-__all__ = ["Part", "StepReport", "StepState", "Wait"]
+__all__ = ["StepReport", "StepResult", "StepState", "Wait"]
 
 StepState = Literal["would", "done", "failed", "refused"]  # would: --check only recorded it
 
 
 @dataclass(frozen=True)
-class Part:
-    """What a part of a step has done."""
+class StepResult:
+    """What a step has done so far, or what one of its scripts has done."""
 
     changed: bool = False
     # One sentence for each thing that was done.
@@ -37,15 +37,15 @@ class Part:
     # Those of the lines that tell of work which is left for the operator.
     to_do: tuple[str, ...] = ()
 
-    def then(self, part: Part) -> Part:
+    def then(self, part: StepResult) -> StepResult:
         """Combine this result with that of the next part."""
         changed, lines = self.changed or part.changed, (*self.lines, *part.lines)
         backup, failed, diff = part.backup or self.backup, part.failed or self.failed, (*self.diff, *part.diff)
         passing, to_do = (*self.passing, *part.passing), (*self.to_do, *part.to_do)
-        return Part(changed, lines, backup, failed, diff, part.consent, part.bound_consent, passing, to_do)
+        return StepResult(changed, lines, backup, failed, diff, part.consent, part.bound_consent, passing, to_do)
 
     @classmethod
-    def leaving(cls, *work: str) -> Part:
+    def leaving(cls, *work: str) -> StepResult:
         """Return a result that only says what is left for the operator to do."""
         return cls(lines=work, to_do=work)
 
@@ -81,7 +81,7 @@ class StepReport:
     to_do: tuple[str, ...] = ()
 
     @classmethod
-    def of(cls, step: Step, state: StepState, done: Part) -> StepReport:
+    def of(cls, step: Step, state: StepState, done: StepResult) -> StepReport:
         """Build a step's report from the combined result of its parts."""
         msg = done.failed or "; ".join(done.lines) or f"{step.title}: no change was needed"
         if state == "would":

@@ -21,8 +21,8 @@ from .._diagnose.common.unfinished import trial_name
 from .._transport.waiting import wait
 from ..codec import to_plain
 from ..model import Step
-from .step_report import Part
-from .trial_partners import try_partner
+from .step_report import StepResult
+from .trial_additions import try_further_correction
 from .work import Criterion, OpenTrial, StepStopped, Work
 
 __all__ = ["Act", "Tried", "on_trial"]
@@ -33,10 +33,10 @@ class Act:
     """One piece of a change."""
 
     # Raises StepStopped only if it has changed nothing, or has yielded that change before.
-    make: Callable[[], Iterable[Part]]
+    make: Callable[[], Iterable[StepResult]]
     # None if nothing can be taken back. Its argument is False if make has failed before it reported a change, so that
     # the change may or may not be in force.
-    take_back: Callable[[bool], Iterable[Part]] | None = None
+    take_back: Callable[[bool], Iterable[StepResult]] | None = None
     # What is left if take_back fails, as a noun.
     what: str = ""
     # Take this back after all other acts, as for pods that must read the restored objects.
@@ -48,7 +48,7 @@ class Act:
 class Tried(NamedTuple):
     """The result of a trial."""
 
-    part: Part
+    part: StepResult
     # The change was made, did not help, and was taken back completely.
     was_in_vain: bool = False
 
@@ -56,7 +56,7 @@ class Tried(NamedTuple):
 def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion) -> Tried:
     """Make the acts of a change in turn, and take them all back if one fails, or unless the criterion is then met.
 
-    Before that, a second correction of the same failure is tried with it (trial_partners.py). An error is only raised
+    Before that, a second correction of the same failure is tried with it (trial_additions.py). An error is only raised
     if nothing was changed; otherwise the part's failure tells it, and names whatever could not be taken back.
     """
     note = json.dumps({"title": step.title, "goal": to_plain(criterion.goal)})
@@ -71,7 +71,7 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
             marks.close("back")
             raise
         why = _reason(error, step.title)
-        trial.question = Part(consent=error.consent if isinstance(error, StepStopped) else "")
+        trial.question = StepResult(consent=error.consent if isinstance(error, StepStopped) else "")
     if not why:
         marks.close("stays")
         return Tried(trial.done)
@@ -98,10 +98,10 @@ class _Marks:
     note: str
     hosts: list[str] = field(default_factory=list)
 
-    def open(self, at: str) -> Part:
+    def open(self, at: str) -> StepResult:
         """Mark the trial on a host, unless that is done."""
         if (host := at or self.work.host) in self.hosts:
-            return Part()
+            return StepResult()
         self.hosts.append(host)
         return self._run(host, {"do": "open", "note": self.note})
 
@@ -111,7 +111,7 @@ class _Marks:
             with suppress(AnsibleError, StepStopped):
                 self._run(host, {"do": how})
 
-    def _run(self, host: str, args: dict[str, str]) -> Part:
+    def _run(self, host: str, args: dict[str, str]) -> StepResult:
         at = "" if host == self.work.host else host
         return self.work.outcome(self.work.pipe("trial_mark.sh", {**args, "name": self.name}, 60, at), self.title)
 
@@ -120,11 +120,11 @@ class _Marks:
 class _Trial:
     title: str
     marks: _Marks
-    done: Part = field(default_factory=Part)
+    done: StepResult = field(default_factory=StepResult)
     # The acts that have to be taken back, each with whether it has reported a change.
     made: list[tuple[Act, bool]] = field(default_factory=list)
     # Has the consent with which the trial would get further, and its diff.
-    question: Part = field(default_factory=Part)
+    question: StepResult = field(default_factory=StepResult)
 
     def make(self, change: Iterable[Act]) -> str:
         """Make the acts until one fails. Return why it has failed, or ""."""
@@ -147,7 +147,7 @@ class _Trial:
         return ""
 
     def test(self, work: Work, own: OpenTrial) -> str:
-        """Return the problem that is left, or "". A partner must also solve the problems of the trials around it."""
+        """Return the problem that is left, or "". A further correction must also solve those of the outer trials."""
         trials = (*work.open_trials, own)
 
         def problem_left() -> str:
@@ -158,9 +158,9 @@ class _Trial:
 
         if not (problem := problem_left()):
             return ""
-        partner = try_partner(work, trials)
-        self.done, self.question = self.done.then(Part(lines=partner.lines)), partner
-        return problem_left() if partner.changed else ". ".join(filter(None, (problem, partner.failed)))
+        addition = try_further_correction(work, trials)
+        self.done, self.question = self.done.then(StepResult(lines=addition.lines)), addition
+        return problem_left() if addition.changed else ". ".join(filter(None, (problem, addition.failed)))
 
     def take_back(self) -> list[str]:
         """Try to take back each act, the last one first. Return what is left, each with the reason."""
@@ -175,7 +175,7 @@ class _Trial:
                 left.append(f"{'' if is_certain else 'perhaps '}{act.what} ({why})")
         return left
 
-    def _add(self, part: Part) -> str:
+    def _add(self, part: StepResult) -> str:
         """Note what a part has done, and return why it has failed, or ""."""
         self.done = self.done.then(replace(part, failed=""))
         return part.failed.removeprefix(f"{self.title}: ")

@@ -1,18 +1,18 @@
-"""The criteria by which a trial judges a change: functions work, connections work, or findings are gone."""
+"""The criteria for keeping a trial change: health tests pass, connections work, or findings are gone."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 
-from .._diagnose.common.health_tests import BREAKS, FUNCTIONS, Proof, broken_by
+from .._diagnose.common.health_tests import BREAKS, HEALTH_TESTS, Proof, broken_by
 from .._diagnose.paths.paths import paths
 from .._diagnose.workloads.roles import CODES, OF_FILES
 from .._transport.waiting import wait
 from ..model import Cluster, Finding
-from .trial_goal import Goal, of_functions
+from .trial_goal import Goal, of_health_tests
 from .work import Criterion, Work
 
-__all__ = ["connections_work", "findings_gone", "functions_work"]
+__all__ = ["connections_work", "findings_gone", "health_tests_pass"]
 
 # Seconds: a kubelet waits up to 122 before it tries a failed mount again, and then starts the pod.
 _MOUNT_BACKOFF = 150
@@ -57,8 +57,8 @@ def connections_work(work: Work, connections: Sequence[Sequence[str]], works: Ca
     return Criterion(problem, blamed, goal=Goal(connections=tuple(map(tuple, connections))))
 
 
-def functions_work(work: Work, functions: Collection[str]) -> Criterion:
-    """Ask that one of these functions of the cluster fails less than now, and that none breaks that works now.
+def health_tests_pass(work: Work, health_tests: Collection[str]) -> Criterion:
+    """Ask that one of these health tests fails less than now, and that none breaks that works now.
 
     If nothing fails now, only the second half is asked.
     """
@@ -68,13 +68,13 @@ def functions_work(work: Work, functions: Collection[str]) -> Criterion:
 
     def await_volumes() -> None:
         """Wait until no finding, not even a warning, is about pods that wait for a volume."""
-        if "volumes" in functions:
+        if "volumes" in health_tests:
             wait(_MOUNT_BACKOFF, lambda: next((f.id for f in work.findings_now() if "volumes" in broken_by(f)), ""))
 
     def problem() -> str:
         left.clear()
-        left.update(_against(before, work.proofs_now(), functions))
-        titles = [title for name, title in FUNCTIONS.items() if any(key[0] == name for key in left)]
+        left.update(_against(before, work.proofs_now(), health_tests))
+        titles = [title for name, title in HEALTH_TESTS.items() if any(key[0] == name for key in left)]
         return f"the cluster could not {' or '.join(titles)}" if titles else ""
 
     def blamed(cluster: Cluster, findings: Collection[Finding]) -> set[str]:
@@ -82,29 +82,29 @@ def functions_work(work: Work, functions: Collection[str]) -> Criterion:
         own = (path for path in paths(cluster) if (path.connection.function, path.connection.host) in failing)
         return {f"{hop.code}@{hop.host}" for path in own if (hop := path.broken)} | _breaking(failing, findings)
 
-    return Criterion(problem, blamed, prepare=await_volumes, goal=of_functions(before, functions))
+    return Criterion(problem, blamed, prepare=await_volumes, goal=of_health_tests(before, health_tests))
 
 
 def _breaking(failing: Collection[tuple[str, str]], findings: Collection[Finding]) -> set[str]:
-    """Return the ids of the findings that can break one of these functions on the host that is given with it."""
+    """Return the ids of the findings that can break one of these health tests on the host that is given with it."""
     return {
         each.id
         for each in findings
-        for function, host in failing
-        if function in BREAKS.get(each.code, ()) or (each.host == host and function in broken_by(each))
+        for health_test, host in failing
+        if health_test in BREAKS.get(each.code, ()) or (each.host == host and health_test in broken_by(each))
     }
 
 
-def _against(before: Collection[Proof], now: Collection[Proof], functions: Collection[str]) -> set[_Key]:
+def _against(before: Collection[Proof], now: Collection[Proof], health_tests: Collection[str]) -> set[_Key]:
     """Return what fails after a change, or nothing if the change has helped and broken nothing.
 
     A test that failed must succeed, not just be left out. Without such a test, a finding must be gone.
     """
 
     def keys(known: Collection[Proof], state: str) -> set[_Key]:
-        return {(each.function, each.host, each.part, each.finding) for each in known if each.state == state}
+        return {(each.health_test, each.host, each.part, each.finding) for each in known if each.state == state}
 
-    failed = {key for key in keys(before, "fails") if key[0] in functions}
+    failed = {key for key in keys(before, "fails") if key[0] in health_tests}
     tested = {key for key in failed if not key[3]}
     cured = (tested & keys(now, "works") if tested else failed) - keys(now, "fails")
     harmed = keys(now, "fails") & (keys(before, "works") - keys(before, "fails"))

@@ -9,13 +9,13 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from .._diagnose.common.health_tests import FUNCTIONS, Proof
+from .._diagnose.common.health_tests import HEALTH_TESTS, Proof
 from .._diagnose.health_tests.table import proofs
 from .._diagnose.network.failed import doubted_connections
 from .._diagnose.views.connections import failed_ports
 from ..model import Cluster, Finding
 
-__all__ = ["Goal", "Standing", "of_functions", "standing"]
+__all__ = ["Goal", "Standing", "of_health_tests", "standing"]
 
 
 @dataclass(frozen=True)
@@ -28,9 +28,9 @@ class Goal:
     connections: tuple[tuple[str, ...], ...] = ()
     # Each as the host that connects, the other host and its port.
     ports: tuple[tuple[str, ...], ...] = ()
-    # Each as function and host, and the code of a finding if no test has shown the failure.
+    # The health tests. Each as its name and a host, and the code of a finding if no test has shown the failure.
     functions: tuple[tuple[str, ...], ...] = ()
-    # The functions that must fail nowhere, because they failed nowhere before.
+    # The health tests that must fail nowhere, because they failed nowhere before.
     unharmed: tuple[str, ...] = ()
     # The codes of findings that no host may have, and the workloads that no finding may be about.
     absent: tuple[str, ...] = ()
@@ -43,19 +43,19 @@ class Standing(NamedTuple):
     untested: str = ""
 
 
-def of_functions(before: Collection[Proof], functions: Collection[str]) -> Goal:
-    """Return the goal that one of these functions fails less than before, and that no working one breaks."""
-    failed = {(each.function, each.host, each.finding) for each in before if each.state == "fails"}
-    working = {each.function for each in before if each.state == "works"} - {each[0] for each in failed}
-    own = [each for each in sorted(failed) if each[0] in functions]
+def of_health_tests(before: Collection[Proof], health_tests: Collection[str]) -> Goal:
+    """Return the goal that one of these health tests fails less than before, and that no working one breaks."""
+    failed = {(each.health_test, each.host, each.finding) for each in before if each.state == "fails"}
+    working = {each.health_test for each in before if each.state == "works"} - {each[0] for each in failed}
+    own = [each for each in sorted(failed) if each[0] in health_tests]
     return Goal(functions=tuple([each for each in own if not each[2]] or own), unharmed=tuple(sorted(working)))
 
 
 def standing(goal: Goal, cluster: Cluster, findings: Collection[Finding]) -> Standing:
     """Test the goal against the cluster as it is now. What a host could not be asked neither works nor fails."""
     known = proofs(cluster, findings)
-    failing = {(each.function, each.host) for each in known if each.state == "fails"}
-    if harmed := [FUNCTIONS[name] for name in FUNCTIONS if name in goal.unharmed and name in dict(failing)]:
+    failing = {(each.health_test, each.host) for each in known if each.state == "fails"}
+    if harmed := [HEALTH_TESTS[name] for name in HEALTH_TESTS if name in goal.unharmed and name in dict(failing)]:
         return Standing(f"the cluster could not {' or '.join(harmed)}")
     if found := next((f for f in findings if f.severity == "critical" and {f.code, f.about} & {*goal.absent}), None):
         return Standing(found.summary)
@@ -64,7 +64,7 @@ def standing(goal: Goal, cluster: Cluster, findings: Collection[Finding]) -> Sta
     doubted = {(each.host, each.client, each.server) for each in doubted_connections(cluster)}
     servers = {each[1] for each in goal.ports} & reached
     blocked = {(each.by, host, str(each.to.port)) for host in servers for each in failed_ports(cluster, host)}
-    working = {each.function for each in known if each.state == "works"}
+    working = {each.health_test for each in known if each.state == "works"}
     # For each list: the clause of its first entry, and (fails, was tested) of each entry.
     lists = (
         (goal.findings, "{} is still found", [(each in ids, True) for each in goal.findings]),
@@ -79,7 +79,7 @@ def standing(goal: Goal, cluster: Cluster, findings: Collection[Finding]) -> Sta
             [(each in blocked, {*each[:2]} <= reached) for each in goal.ports],
         ),
         (
-            [FUNCTIONS.get(each[0], each[0]) for each in goal.functions],
+            [HEALTH_TESTS.get(each[0], each[0]) for each in goal.functions],
             "the cluster could not {}",
             [(each[:2] in failing, bool(each[2]) or each[0] in working) for each in goal.functions],
         ),

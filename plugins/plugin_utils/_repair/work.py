@@ -12,8 +12,8 @@ from .._inspect.backup import Backup
 from .._inspect.edits.history import History
 from .._inspect.kubelet.admission import Admission
 from .._transport.answer import Answer
-from ..model import Cluster, Finding, Judgement, Node, Step
-from .step_report import Part, StepReport
+from ..model import Cluster, Diagnosis, Finding, Node, Step
+from .step_report import StepReport, StepResult
 from .trial_goal import Goal
 
 __all__ = ["Criterion", "OpenTrial", "StepRefused", "StepStopped", "Work"]
@@ -82,7 +82,7 @@ class Work(Protocol):
 
     KIND: str
     host: str
-    # The trials of which this step is a partner.
+    # The trials of which this step is a further correction.
     open_trials: tuple[OpenTrial, ...]
 
     @property
@@ -124,31 +124,31 @@ class Work(Protocol):
     def cluster_known(self) -> Cluster:
         """Return the cluster as it was last inspected."""
 
-    def look_again(self, hosts: Iterable[str]) -> None:
+    def inspect_again(self, hosts: Iterable[str]) -> None:
         """Inspect this host, the control plane and the first few of these hosts again."""
 
     def repeat_test_writes(self) -> None:
         """Write the test objects through this host's API server again, and wait for the controller of a Deployment."""
 
     def findings_now(self) -> tuple[Finding, ...]:
-        """Return the findings of judgement_now."""
+        """Return the findings of diagnosis_now."""
 
     def cluster_now(self) -> Cluster:
-        """Return the cluster of judgement_now."""
+        """Return the cluster of diagnosis_now."""
 
-    def judgement_now(self) -> tuple[Judgement, Cluster]:
+    def diagnosis_now(self) -> tuple[Diagnosis, Cluster]:
         """Inspect again, make the follow-up reads that are due, and plan."""
 
-    def apply_partner(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
-        """Apply and report another step, of any host, as the partner of these trials. Return whether it succeeded."""
+    def apply_further_correction(self, step: Step, trials: tuple[OpenTrial, ...]) -> bool:
+        """Apply and report another step, of any host, as a further correction in these trials. Tell if it worked."""
 
     def proofs_known(self) -> tuple[Proof, ...]:
-        """Return what was last known about the functions of the cluster."""
+        """Return what was last known about the health tests."""
 
     def proofs_now(self) -> tuple[Proof, ...]:
-        """Test the functions of the cluster again, and return the results."""
+        """Repeat the health tests, and return the results."""
 
-    def outcome(self, answer: Answer, title: str) -> Part:
+    def outcome(self, answer: Answer, title: str) -> StepResult:
         """Turn the answer of a script into a part of the step. Raise StepRefused if the script has refused."""
 
     def say(self, layer: str, text: str) -> None:

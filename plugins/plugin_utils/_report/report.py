@@ -9,7 +9,7 @@ from typing import Any
 
 from .._diagnose.applications.census import census
 from .._diagnose.applications.following import CODES as OF_WORKLOADS
-from .._diagnose.cold.answers import RebootJudgement
+from .._diagnose.cold.answers import RebootDiagnosis
 from .._diagnose.common.enumerations import briefly
 from .._diagnose.common.grouping import grouped
 from .._diagnose.common.node_gates import expected_down
@@ -19,10 +19,10 @@ from .._diagnose.views.backups import last_backup
 from .._diagnose.views.coverage import coverage
 from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
+from .._run.recovery_wait import NO_OBSTACLE
 from .._run.rerun import DEFAULT, playbook_for
-from .._run.settling import NO_OBSTACLE
 from ..codec import to_plain
-from ..model import Cluster, Judgement, Node, Outcome, Refusal, Step
+from ..model import Cluster, Diagnosis, Node, Outcome, Refusal, Step
 from . import choices, reboot_text
 from .consequences import with_consequences
 from .own_files import report_path, with_checksum
@@ -62,41 +62,41 @@ _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # the most items to name in one sentence
 
 
-def cannot_settle(judgement: Judgement) -> bool:
+def cannot_settle(diagnosis: Diagnosis) -> bool:
     """Tell whether waiting is futile: a critical finding neither resolves by itself nor has a cause that does."""
-    settling = {f.id for f in judgement.findings if f.settling}
+    settling = {f.id for f in diagnosis.findings if f.settling}
     return any(
         f.severity == "critical" and not f.settling and f.cause not in settling and f.code not in NO_OBSTACLE
-        for f in judgement.findings
+        for f in diagnosis.findings
     )
 
 
-def end(judgement: Judgement, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
+def end(diagnosis: Diagnosis, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
     """Return the cluster's final state (docs/report.md), and why the exit code is 2, or "" if it is 0.
 
     `would` counts the steps that --check predicted, and `done` holds the step reports. Set `repairs` at the end of a
     run that repairs what it can.
     """
-    state, sentence = _end(judgement, would, done, repairs)
-    if isinstance(judgement, RebootJudgement):
-        state, sentence = _end_of_reboot(judgement, (state, sentence))
+    state, sentence = _end(diagnosis, would, done, repairs)
+    if isinstance(diagnosis, RebootDiagnosis):
+        state, sentence = _end_of_reboot(diagnosis, (state, sentence))
     return state, plain(sentence)
 
 
-def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
+def _end(diagnosis: Diagnosis, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
     """Return how the run ended, such as "broken" or "healthy", and the message that explains it."""
-    if judgement.critical:
-        causes = _root_causes(judgement)
+    if diagnosis.critical:
+        causes = _root_causes(diagnosis)
         return (
             "broken",
-            f"{counted(judgement.critical, 'critical finding')}: {causes}. The report above gives the details.",
+            f"{counted(diagnosis.critical, 'critical finding')}: {causes}. The report above gives the details.",
         )
     if would:
         return (
             "predicted",
             f"--check: a run would make {counted(range(would), 'repair')} (listed above); nothing was changed.",
         )
-    left = {(f.code, f.host) for f in judgement.findings}
+    left = {(f.code, f.host) for f in diagnosis.findings}
     undone = [s for s in done if s.undone and any((c, s.host) in left for c in s.codes)]
     if undone:
         steps = _first_few([f"{s.host}: {s.msg or s.title}" for s in undone])
@@ -106,29 +106,29 @@ def _end(judgement: Judgement, would: int, done: Collection[StepReport], repairs
             "repairs failed or were refused, and their problems are",
         )
         return "undone", f"{what} still there: {steps}"
-    unrenewed = [r for r in judgement.refusals if repairs and _is_renewal(r)]
+    unrenewed = [r for r in diagnosis.refusals if repairs and _is_renewal(r)]
     if unrenewed:  # otherwise a scheduled job would stay silent until the certificates expire
         reasons = _first_few([f"{r.host}: {r.reason}" for r in unrenewed])
         return "undone", f"certificates that expire soon could not be renewed: {reasons}"
-    if judgement.unproven:
-        what = counted(judgement.unproven, "vital check")
+    if diagnosis.unproven:
+        what = counted(diagnosis.unproven, "vital check")
         return (
             "not_proven",
-            f"{_NOT_PROVEN}: {what} without a result{_missing_tools(judgement.unproven)}. "
+            f"{_NOT_PROVEN}: {what} without a result{_missing_tools(diagnosis.unproven)}. "
             "The report above gives the reasons.",
         )
     return "healthy", ""
 
 
-def _end_of_reboot(judgement: RebootJudgement, usual: tuple[str, str]) -> tuple[str, str]:
+def _end_of_reboot(diagnosis: RebootDiagnosis, usual: tuple[str, str]) -> tuple[str, str]:
     """Let the answers of check-reboot decide: a finding on a node outside --limit does not count."""
     states = {"would_not_come_back": "broken", "could_not_tell": "not_proven"}
-    if state := states.get(judgement.outlook.state):
-        return state, f"{reboot_text.summary(judgement.outlook)}. The report above gives the reasons."
+    if state := states.get(diagnosis.outlook.state):
+        return state, f"{reboot_text.summary(diagnosis.outlook)}. The report above gives the reasons."
     if usual[0] in ("predicted", "undone"):
         return usual
-    if any(answer.has_untried_risk for answer in judgement.outlook.answers):
-        return "not_proven", f"{reboot_text.summary(judgement.outlook)}. No boot is known to have survived that risk."
+    if any(answer.has_untried_risk for answer in diagnosis.outlook.answers):
+        return "not_proven", f"{reboot_text.summary(diagnosis.outlook)}. No boot is known to have survived that risk."
     return "healthy", ""
 
 
@@ -136,31 +136,31 @@ def _is_renewal(refusal: Refusal) -> bool:
     return refusal.kind == "certs_renew" or any(code.endswith("_cert_near_expiry") for code in refusal.codes)
 
 
-def not_attempted(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+def not_attempted(diagnosis: Diagnosis, done: Collection[StepReport]) -> list[Step]:
     """Return the planned steps that the run never tried, except on nodes where a repair failed or was refused.
 
     The node was unreachable at the step's turn, the step was planned too late, or the playbook lacks its phase. A
     failure or refusal has to be resolved first: see skipped.
     """
     stopped = {step.host for step in done if step.undone}
-    return [step for step in _untried(judgement, done) if step.host not in stopped]
+    return [step for step in _untried(diagnosis, done) if step.host not in stopped]
 
 
-def skipped(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+def skipped(diagnosis: Diagnosis, done: Collection[StepReport]) -> list[Step]:
     """Return the untried steps on nodes where a repair has failed or was refused."""
     stopped = {step.host for step in done if step.undone}
-    return [step for step in _untried(judgement, done) if step.host in stopped]
+    return [step for step in _untried(diagnosis, done) if step.host in stopped]
 
 
-def _untried(judgement: Judgement, done: Collection[StepReport]) -> list[Step]:
+def _untried(diagnosis: Diagnosis, done: Collection[StepReport]) -> list[Step]:
     """Return the planned steps that were not attempted."""
     tried = {(step.kind, step.host) for step in done}
-    return [step for step in judgement.steps if (step.kind, step.host) not in tried]
+    return [step for step in diagnosis.steps if (step.kind, step.host) not in tried]
 
 
 def save(
     directory: Path,
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     cluster: Cluster,
     *,
     would: int,
@@ -176,12 +176,12 @@ def save(
     def with_choices(each: Any) -> dict[str, Any]:
         return {**to_plain(each), "choices": choices.as_data(choices.listed([each], cluster, again))}
 
-    state, ending = end(judgement, would, done, repairs)
+    state, ending = end(diagnosis, would, done, repairs)
     data = {
         "schema": 1,
         "run": run_id,
         "judged_at": cluster.now.isoformat(),
-        "verdict": verdict(judgement, cluster),
+        "verdict": verdict(diagnosis, cluster),
         "state": state,
         "ending": ending,
         "summary": summary,
@@ -191,22 +191,22 @@ def save(
         "etcd_files": [
             {"host": host, "path": path, **to_plain(each)} for (host, path), each in cluster.salvages.items()
         ],
-        "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in judgement.findings],
-        "accepted": to_plain(judgement.accepted),
-        "functions": to_plain(table(cluster, judgement.findings)),
-        "workloads": to_plain(census(judgement, cluster)),
+        "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in diagnosis.findings],
+        "accepted": to_plain(diagnosis.accepted),
+        "functions": to_plain(table(cluster, diagnosis.findings)),
+        "workloads": to_plain(census(diagnosis, cluster)),
         "no_cause": no_cause,
-        "changes": to_plain(what_changed(judgement, cluster)),
+        "changes": to_plain(what_changed(diagnosis, cluster)),
         "paths": plain_paths(cluster),
-        "could_not_tell": to_plain(judgement.unknown),
-        "steps": [with_choices(step) for step in judgement.steps],
-        "refused": [{**with_choices(r), "means": _means(r.consent)} for r in judgement.refusals],
-        "undecided": to_plain(judgement.undecided),
-        "expected": to_plain(judgement.forecast),
+        "could_not_tell": to_plain(diagnosis.unknown),
+        "steps": [with_choices(step) for step in diagnosis.steps],
+        "refused": [{**with_choices(r), "means": _means(r.consent)} for r in diagnosis.refusals],
+        "undecided": to_plain(diagnosis.undecided),
+        "expected": to_plain(diagnosis.forecast),
         "done": [with_choices(step) for step in done],
     }
-    if isinstance(judgement, RebootJudgement):
-        data["reboot"] = reboot_text.as_data(judgement.outlook)
+    if isinstance(diagnosis, RebootDiagnosis):
+        data["reboot"] = reboot_text.as_data(diagnosis.outlook)
     return put(directory, "report.json", json.dumps(data, indent=2, sort_keys=True) + "\n")
 
 
@@ -255,10 +255,10 @@ def _missing_tools(unproven: Collection[Outcome]) -> str:
     return f" ({'; '.join(tools)})" if tools else ""
 
 
-def _root_causes(judgement: Judgement) -> str:
+def _root_causes(diagnosis: Diagnosis) -> str:
     """List the root causes that are critical or have critical consequences, as "code on nodes"."""
     hosts: dict[str, list[str]] = {}
-    for root, consequences in with_consequences(judgement.findings):
+    for root, consequences in with_consequences(diagnosis.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
             hosts.setdefault(root.code, []).append(root.place if root.code in OF_WORKLOADS else root.host)
     return _first_few([f"{code} on {_first_few(on, ', ')}" for code, on in hosts.items()])
@@ -278,39 +278,39 @@ def repairs_title(done: Collection[StepReport]) -> str:
     return "A run would make these repairs:" if all(step.state == "would" for step in done) else f"{REPAIRS}:"
 
 
-def tone(judgement: Judgement) -> Tone:
+def tone(diagnosis: Diagnosis) -> Tone:
     """Return the tone, and so the colour, of the verdict."""
-    if isinstance(judgement, RebootJudgement):
-        return reboot_text.tone_of(judgement.outlook.state)
-    if judgement.critical:
+    if isinstance(diagnosis, RebootDiagnosis):
+        return reboot_text.tone_of(diagnosis.outlook.state)
+    if diagnosis.critical:
         return "critical"
-    return "warning" if judgement.findings or judgement.unproven or judgement.forecast else "healthy"
+    return "warning" if diagnosis.findings or diagnosis.unproven or diagnosis.forecast else "healthy"
 
 
-def verdict(judgement: Judgement, cluster: Cluster) -> str:
+def verdict(diagnosis: Diagnosis, cluster: Cluster) -> str:
     """Return the "Verdict:" line that sums up the report."""
-    workloads = census(judgement, cluster)
+    workloads = census(diagnosis, cluster)
     count = f" {workloads.sentence}." if workloads is not None and workloads.total else ""
     down = f" {workloads.down}" if workloads is not None and workloads.down else ""
-    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(judgement, cluster)}{count}{down}"
+    return f"Verdict: {'predicted: ' if cluster.predicted else ''}{_verdict(diagnosis, cluster)}{count}{down}"
 
 
-def _verdict(judgement: Judgement, cluster: Cluster) -> str:
+def _verdict(diagnosis: Diagnosis, cluster: Cluster) -> str:
     """Return the one-sentence summary of the cluster's health, or of the forecast."""
-    if isinstance(judgement, RebootJudgement):
-        return f"{reboot_text.summary(judgement.outlook)} ({_seen(cluster)})."
-    critical = len(judgement.critical)
-    warnings = counted([f for f in judgement.findings if f.severity == "warning"], "warning")
-    seen = _seen(cluster) + (f", {counted(judgement.accepted, 'accepted finding')}" if judgement.accepted else "")
-    unknown = f", {counted(judgement.unknown, 'unknown result')}" if judgement.unknown else ""
-    vital = f"{counted(judgement.unproven, 'vital check')} without a result" if judgement.unproven else ""
-    if judgement.forecast:
-        left = f"{critical} critical, {warnings}" if judgement.findings else "no problem"
+    if isinstance(diagnosis, RebootDiagnosis):
+        return f"{reboot_text.summary(diagnosis.outlook)} ({_seen(cluster)})."
+    critical = len(diagnosis.critical)
+    warnings = counted([f for f in diagnosis.findings if f.severity == "warning"], "warning")
+    seen = _seen(cluster) + (f", {counted(diagnosis.accepted, 'accepted finding')}" if diagnosis.accepted else "")
+    unknown = f", {counted(diagnosis.unknown, 'unknown result')}" if diagnosis.unknown else ""
+    vital = f"{counted(diagnosis.unproven, 'vital check')} without a result" if diagnosis.unproven else ""
+    if diagnosis.forecast:
+        left = f"{critical} critical, {warnings}" if diagnosis.findings else "no problem"
         return (
             f"{left} left after a run{f', and {vital}' if vital and not critical else ''} "
             f"({seen}; nothing was changed)."
         )
-    if not judgement.findings:
+    if not diagnosis.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
         return f"healthy ({seen}{unknown}{_untested(cluster)})."

@@ -6,12 +6,12 @@ from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
 from .._diagnose.applications.census import Census, census
-from .._diagnose.cold.answers import RebootJudgement
+from .._diagnose.cold.answers import RebootDiagnosis
 from .._diagnose.common.log_lines import tidy
 from .._diagnose.health_tests.table import Row, table
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Cluster, Judgement, Refusal, Step
+from ..model import Cluster, Diagnosis, Refusal, Step
 from . import choices, reboot_text
 from .changes_text import as_section
 from .entries import PLAN, PROBLEMS, Entry, Section, Writer
@@ -36,7 +36,7 @@ _TONES: dict[str, Tone] = {"critical": "critical", "warning": "warning"}
 
 
 def as_text(
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     cluster: Cluster,
     *,
     show: str,
@@ -47,7 +47,7 @@ def as_text(
     paint: Paint | None = None,
     columns: int = WIDTH,
     told: Told | None = None,
-    observed: tuple[Judgement, Cluster] | None = None,
+    observed: tuple[Diagnosis, Cluster] | None = None,
     is_check: bool = False,
     prompted: Collection[str] | None = None,
     no_cause: NoCause | None = None,
@@ -60,55 +60,55 @@ def as_text(
     again: the command that repairs this cluster (see rerun).
     full: every finding of every node, with all its evidence.
     told: what the command has printed before; None if no run has begun.
-    observed: at the end of --check, the judgement and the cluster without the predicted steps.
+    observed: at the end of --check, the diagnosis and the cluster without the predicted steps.
     prompted: the kinds of repair about which a prompt follows this report; None unless it is the command's preview.
     files: the sentence that says where the report is saved.
     """
-    is_end, now = show == "end", observed or (judgement, cluster)
-    numbering = Numbering(judgement.findings, observed[0].findings if observed else None)
+    is_end, now = show == "end", observed or (diagnosis, cluster)
+    numbering = Numbering(diagnosis.findings, observed[0].findings if observed else None)
     writer = Writer(cluster, numbering, again, is_brief=True)
-    body = _Body(writer, judgement, now, inside, told or Told(), prompted or ())
+    body = _Body(writer, diagnosis, now, inside, told or Told(), prompted or ())
     ended, old = (done, [each.number for each in body.old]) if is_end else (None, [])
-    first = opening(judgement, cluster, numbering, done=ended, observed=observed, is_check=is_check, old=old)
+    first = opening(diagnosis, cluster, numbering, done=ended, observed=observed, is_check=is_check, old=old)
     is_again = prompted is not None and body.has_only_old_problems  # the same preview, with more consents
     parts = body.again(done) if is_again else body.at_the_end(done) if is_end else body.before(show == "plan")
     sections = [each for each in parts if each]
     if full:
-        every = in_full(judgement, writer, done if is_end else None, inside, observed[0] if observed else None)
+        every = in_full(diagnosis, writer, done if is_end else None, inside, observed[0] if observed else None)
         middle = [line if line.tone == "command" else Line(tidy(line.text), line.tone) for line in every]
         middle += _all_lines([as_section(what_changed(*now), writer.names, is_brief=False)], columns)
     else:
         middle = list(_all_lines(sections, columns))
     if show == "plan":
         first = first.without_problems if body.has_only_old_problems else first
-        top = _opening(first, None, tone(judgement), columns, "Applications, before the repairs")
+        top = _opening(first, None, tone(diagnosis), columns, "Applications, before the repairs")
         return printed([*top, *map(Line, filled(_GOES_ON, columns, rest="")), *middle, Line(""), Line("")], paint)
 
     steps = next_steps(
-        judgement, cluster, done, inside, again, is_after_run=is_end and told is not None, numbering=numbering
+        diagnosis, cluster, done, inside, again, is_after_run=is_end and told is not None, numbering=numbering
     )
     offered = () if prompted is None else {*prompted, *(step.kind for step in done)}
     work = to_do(steps, chores(done, writer.names), sections, offered)
     lines = list(_opening(first.without_problems if is_again else first, work.first, tone(now[0]), columns))
-    if isinstance(judgement, RebootJudgement):
-        lines += [Line(""), *reboot_text.as_lines(judgement.outlook)]
-    lines += [*middle, *_all_lines([writer.accepted(judgement)], columns)]
+    if isinstance(diagnosis, RebootDiagnosis):
+        lines += [Line(""), *reboot_text.as_lines(diagnosis.outlook)]
+    lines += [*middle, *_all_lines([writer.accepted(diagnosis)], columns)]
     lines += as_screen(no_cause, columns, full=full) if no_cause else ()
     if not cluster.asks_next_boot and not is_again:
         lines += _of_cluster(writer, *now, columns, full=full, is_end=is_end)
     lines += [*_all_lines([_left(work)], columns), Line("")]
-    has_refs = any(entry.refs for each in sections for entry in each.entries) or (full and bool(judgement.findings))
+    has_refs = any(entry.refs for each in sections for entry in each.entries) or (full and bool(diagnosis.findings))
     for text in (files, where_is_manual() if has_refs else ""):
         lines += map(Line, filled(text, columns))
-    return printed([*lines, Line(verdict(judgement, cluster), tone(judgement)), Line("")], paint)
+    return printed([*lines, Line(verdict(diagnosis, cluster), tone(diagnosis)), Line("")], paint)
 
 
-def items_of(judgement: Judgement, show: str, done: Collection[StepReport] = ()) -> Iterator[Item]:
+def items_of(diagnosis: Diagnosis, show: str, done: Collection[StepReport] = ()) -> Iterator[Item]:
     """Yield what a report of this kind describes, or leaves to the prompt that follows it."""
-    yield from judgement.findings
-    yield from judgement.unknown
-    yield from (each for each in judgement.refusals if show != "plan" or not _is_decision(each))
-    yield from judgement.steps
+    yield from diagnosis.findings
+    yield from diagnosis.unknown
+    yield from (each for each in diagnosis.refusals if show != "plan" or not _is_decision(each))
+    yield from diagnosis.steps
     yield from done
 
 
@@ -123,50 +123,50 @@ class _Body:
     def __init__(
         self,
         writer: Writer,
-        judgement: Judgement,
-        now: tuple[Judgement, Cluster],
+        diagnosis: Diagnosis,
+        now: tuple[Diagnosis, Cluster],
         inside: Collection[str],
         told: Told,
         prompted: Collection[str],
     ) -> None:
-        self._writer, self._judgement, self._now = writer, judgement, now
+        self._writer, self._diagnosis, self._now = writer, diagnosis, now
         self._inside, self._told, self._prompted = inside, told, prompted
 
     def before(self, is_plan: bool) -> Iterator[Section | None]:
         """Yield the sections of a diagnosis, or of the plan of a run."""
-        writer, judgement = self._writer, self._judgement
+        writer, diagnosis = self._writer, self._diagnosis
         yield self._new_problems()
         yield self._changes()
-        steps = [step for step in judgement.steps if not self._told.has(step)]
-        title = PLAN if len(steps) == len(judgement.steps) else "Plan, besides the repairs of the preview:"
+        steps = [step for step in diagnosis.steps if not self._told.has(step)]
+        title = PLAN if len(steps) == len(diagnosis.steps) else "Plan, besides the repairs of the preview:"
         yield writer.plan(title, steps, self._inside, has_choices=not is_plan)
-        yield writer.undecided(judgement.undecided)
+        yield writer.undecided(diagnosis.undecided)
         yield writer.refused(
-            [r for r in judgement.refusals if not (is_plan and (_is_decision(r) or self._told.has(r)))]
+            [r for r in diagnosis.refusals if not (is_plan and (_is_decision(r) or self._told.has(r)))]
         )
         yield self._unknown()
 
     def at_the_end(self, done: Collection[StepReport]) -> Iterator[Section | None]:
         """Yield the sections of a run's final report. A preview has the problems first, and a run its repairs."""
-        writer, judgement = self._writer, self._judgement
+        writer, diagnosis = self._writer, self._diagnosis
         problems = (self._new_problems(), self._old_problems(), self._changes())
         if all(step.state == "would" for step in done):
             yield from (*problems, self._predicted(done))
         else:
             yield from (self._repairs(done), *problems)
-        if judgement.forecast:
-            yield from writer.forecast(judgement.forecast)
-            yield writer.would_be_left(judgement)
-        yield self._untried(NOT_ATTEMPTED, not_attempted(judgement, done))
-        yield self._untried(SKIPPED, skipped(judgement, done))
-        yield writer.refused(judgement.refusals, self._elsewhere)
+        if diagnosis.forecast:
+            yield from writer.forecast(diagnosis.forecast)
+            yield writer.would_be_left(diagnosis)
+        yield self._untried(NOT_ATTEMPTED, not_attempted(diagnosis, done))
+        yield self._untried(SKIPPED, skipped(diagnosis, done))
+        yield writer.refused(diagnosis.refusals, self._elsewhere)
         yield self._unknown()
 
     def again(self, done: Collection[StepReport]) -> Iterator[Section | None]:
         """Yield the sections of a preview that follows another report of the same problems."""
         yield self._predicted(done)
-        yield self._writer.would_be_left(self._judgement) if self._judgement.forecast else None
-        yield self._writer.refused(self._judgement.refusals, self._elsewhere)
+        yield self._writer.would_be_left(self._diagnosis) if self._diagnosis.forecast else None
+        yield self._writer.refused(self._diagnosis.refusals, self._elsewhere)
 
     @property
     def old(self) -> list[Problem]:
@@ -183,10 +183,10 @@ class _Body:
         return all(map(self._told.has, problem.roots))
 
     def _new_problems(self) -> Section | None:
-        judgement, new = self._judgement, [p for p in self._writer.numbering.present if not self._is_told(p)]
-        answers = reboot_text.as_lines(judgement.outlook) if isinstance(judgement, RebootJudgement) else ()
+        diagnosis, new = self._diagnosis, [p for p in self._writer.numbering.present if not self._is_told(p)]
+        answers = reboot_text.as_lines(diagnosis.outlook) if isinstance(diagnosis, RebootDiagnosis) else ()
         quoted = "\n".join(line.text for line in answers)
-        return self._writer.problems(PROBLEMS, new, judgement.refusals, lambda each: tidy(each.summary) in quoted)
+        return self._writer.problems(PROBLEMS, new, diagnosis.refusals, lambda each: tidy(each.summary) in quoted)
 
     def _old_problems(self) -> Section | None:
         """Return the problems that an earlier report has described, by their number and code."""
@@ -201,9 +201,9 @@ class _Body:
 
     def _unknown(self) -> Section | None:
         """Return the checks without a result. Vital ones are repeated if they decide the verdict."""
-        judgement, told = self._judgement, self._told
-        due = tuple(each for each in judgement.unknown if not told.has(each) or (each.vital and not judgement.critical))
-        return self._writer.could_not_tell(replace(judgement, unknown=due))
+        diagnosis, told = self._diagnosis, self._told
+        due = tuple(each for each in diagnosis.unknown if not told.has(each) or (each.vital and not diagnosis.critical))
+        return self._writer.could_not_tell(replace(diagnosis, unknown=due))
 
     def _predicted(self, done: Collection[StepReport]) -> Section | None:
         """Return the repairs of a preview. All are listed, because the operator may confirm them next."""
@@ -261,15 +261,15 @@ def _left(work: ToDo) -> Section | None:
 
 
 def _of_cluster(
-    writer: Writer, judgement: Judgement, cluster: Cluster, columns: int, *, full: bool, is_end: bool
+    writer: Writer, diagnosis: Diagnosis, cluster: Cluster, columns: int, *, full: bool, is_end: bool
 ) -> Iterator[Line]:
     """Yield the lines on workloads and health tests, and the facts that are worth knowing."""
-    if (workloads := census(judgement, cluster)) and (workloads.not_ready or workloads.unread):
+    if (workloads := census(diagnosis, cluster)) and (workloads.not_ready or workloads.unread):
         yield from _lines(_of_workloads(workloads, None if full else _WORKLOADS), columns)
     if not cluster.predicted:
-        rows = table(cluster, judgement.findings)
+        rows = table(cluster, diagnosis.findings)
         yield from _health_tests(rows if full else [_by_number(row, writer) for row in rows], columns, full=full)
-    if facts := list((own_checks if is_end else glance)(judgement, cluster, writer.names)):
+    if facts := list((own_checks if is_end else glance)(diagnosis, cluster, writer.names)):
         yield Line("")
         yield from (Line(text) for fact in facts for text in filled(fact, columns))
 

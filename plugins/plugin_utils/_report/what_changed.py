@@ -10,7 +10,7 @@ from .._diagnose.edits.changes import Changes, Difference, Event, Reference, cha
 from .._diagnose.edits.failure import broken
 from .._diagnose.edits.peers import troubled_hosts
 from .._inspect.edits.history import History
-from ..model import Cluster, Finding, Judgement, Node
+from ..model import Cluster, Diagnosis, Finding, Node
 
 __all__ = ["ChangedFile", "Happening", "NodeChanges", "what_changed"]
 
@@ -70,10 +70,10 @@ class NodeChanges:
     unread: str = ""
 
 
-def what_changed(judgement: Judgement, cluster: Cluster) -> list[NodeChanges]:
-    """Return the recent changes of each node that has a problem now and had the second look."""
-    nodes = map(cluster.node, troubled_hosts(cluster, judgement.findings))
-    hinted = [finding for finding in judgement.findings if finding.edited]
+def what_changed(diagnosis: Diagnosis, cluster: Cluster) -> list[NodeChanges]:
+    """Return the recent changes of each node that has a problem now and had the follow-up read."""
+    nodes = map(cluster.node, troubled_hosts(cluster, diagnosis.findings))
+    hinted = [finding for finding in diagnosis.findings if finding.edited]
     return [_of_node(cluster, node, node.history, hinted) for node in nodes if node.history]
 
 

@@ -11,8 +11,8 @@ from .._diagnose.applications.outages import has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
 from .._diagnose.applications.wording import state_of, title_of
 from .._diagnose.views.leases import names_of
-from ..model import Cluster, Judgement
-from . import settling
+from ..model import Cluster, Diagnosis
+from . import recovery_wait
 
 __all__ = ["ApplicationsWait"]
 
@@ -33,15 +33,15 @@ class ApplicationsWait:
     _progress: int = 0
     _most_ready: dict[str, int] = field(default_factory=dict)
 
-    def reason(self, judgement: Judgement, cluster: Cluster) -> str:
+    def reason(self, diagnosis: Diagnosis, cluster: Cluster) -> str:
         """Take note of the newest facts. Return what is still worth waiting for, or ""."""
         now, known = int(cluster.now.timestamp()), accounts(cluster)
-        down = {f.object: known[f.object] for f in judgement.findings if f.code in CODES and f.object in known}
+        down = {f.object: known[f.object] for f in diagnosis.findings if f.code in CODES and f.object in known}
         self._note(down, now)
         deadline = max(self.began, self._progress) + self.limit
         if now >= deadline:
             return ""
-        blocked = settling.stuck_on(settling.expected(judgement.findings, cluster))
+        blocked = recovery_wait.stuck_on(recovery_wait.expected(diagnosis.findings, cluster))
         blocked_nodes = {name for node in cluster.nodes if node.name in blocked for name in names_of(node)}
         changed, is_recent = max(self.repaired, self._progress), has_had_outage(cluster, _RECENT)
         for name, account in down.items():

@@ -47,7 +47,7 @@ _PRIVATE = tuple(
 
 
 class ArchiveError(Exception):
-    """The archive cannot be judged. The message says why, and what to do."""
+    """The archive cannot be diagnosed. The message says why, and what to do."""
 
 
 @dataclass(frozen=True)

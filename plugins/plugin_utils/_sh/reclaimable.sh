@@ -1,13 +1,13 @@
 # shellcheck shell=sh
-# Lists what could be freed on a full file system, by category ("rung"). Selects only files, by pattern and age, below
+# Lists what could be freed on a full file system, by cleanup level. Selects only files, by pattern and age, below
 # fixed roots, never across a mount; audit logs, images, volumes and etcd stay. disk_choice.py chooses from this list.
 # KR_ARG_AUDIT is the path of kube-apiserver's audit log, which may have any name, or "-" for its standard output.
 # Optional: audit
 KR_LADDER_ROOTS='/var/log /var/log/journal /var/log/pods /var/lib/docker/containers /var/cache/apt /var/cache/yum
 /var/cache/dnf /var/cache/zypp /var/lib/systemd/coredump /var/crash /var/lib/apport/coredump'
 
-# kr_ladder_roots MOUNT: print the search roots on that file system, without nested ones.
-kr_ladder_roots() {
+# kr_freeable_roots MOUNT: print the search roots on that file system, without nested ones.
+kr_freeable_roots() {
   local present root
   present=
   for root in $KR_LADDER_ROOTS; do [ -d "$root" ] && present="$present $root"; done
@@ -34,19 +34,19 @@ kr_pod_links() {
   ls -ld /var/log/pods/*/*/*.log 2>/dev/null | sed 's,^[^/]*,pod ,; s, -> , ,'
 }
 
-# kr_ladder MOUNT SECONDS: print each candidate as RUNG TAB BYTES TAB WRITTEN TAB PATH. A search that timed out ends
+# kr_freeable MOUNT SECONDS: print each candidate as LEVEL TAB BYTES TAB WRITTEN TAB PATH. A search that timed out ends
 # with "9 unfinished".
 # The cluster's own packages stay: they may be the only way back to an older version.
-kr_ladder() {
+kr_freeable() {
   local roots
-  roots=$(kr_ladder_roots "$1")
+  roots=$(kr_freeable_roots "$1")
   [ -n "$roots" ] || return 0
   # A name with a line break in it could pass for another path, so such files are left alone.
   # shellcheck disable=SC2086 # fixed paths without blanks
   { kr_pod_links; kr_limit "$2" find -H $roots -xdev -type f ! -path '*
 *' -exec stat -c '%b %Y %n' {} + 2>/dev/null; kr_unfinished $?; } |
     awk -v now="$(date +%s)" -v mount="$1" -v audit="${KR_ARG_AUDIT:-}" '
-    function add(rung) { printf "%s\t%.0f\t%s\t%s\n", rung, size, at[i], path }
+    function add(level) { printf "%s\t%.0f\t%s\t%s\n", level, size, at[i], path }
     function logs(base) {
       return base ~ /(^|[._-])log$|\.(err|out)$/ ||
         base ~ /^(syslog|messages|debug|kern|daemon|user|mail|maillog|cron|boot|dmesg)$/
@@ -181,23 +181,23 @@ kr_open_by() {
   KR_HOLDER=$(printf '%s\n' "$KR_OPEN" | awk -v want="${1#"$NL"}" 'index($0, want) == 1 && !n++ { print $3 }')
 }
 
-# kr_ladder_largest MOUNT <CANDIDATES: print the 30 largest above 10 MiB as RUNG BYTES WRITTEN HOLDER MOUNT PATH. HOLDER
-# is "-" unless another program than a logger is seen to have the file open. Readers of the journal do not count.
-kr_ladder_largest() {
-  local largest bytes written rung file
+# kr_freeable_largest MOUNT <CANDIDATES: print the 30 largest above 10 MiB as LEVEL BYTES WRITTEN HOLDER MOUNT PATH.
+# HOLDER is "-" unless another program than a logger is seen to have the file open. Readers of the journal do not count.
+kr_freeable_largest() {
+  local largest bytes written level file
   largest=$(awk -F '\t' '$2 > 10485760 && $1 !~ /journal|record/ { print $2, $3, substr($1, 3), $4 }' | sort -rn |
     head -n 30)
   [ -n "$largest" ] || return 0
   KR_OPEN=$(kr_open_files 2)
-  printf '%s\n' "$largest" | while read -r bytes written rung file; do
+  printf '%s\n' "$largest" | while read -r bytes written level file; do
     kr_open_by "$file" other
-    printf '%s %s %s %s %s %s\n' "$rung" "$bytes" "$written" "$KR_HOLDER" "$1" "$file"
+    printf '%s %s %s %s %s %s\n' "$level" "$bytes" "$written" "$KR_HOLDER" "$1" "$file"
   done
 }
 
-# kr_ladder_oldest MOUNT <CANDIDATES: print them as kr_ladder_largest does, but without holders. Of the small, the
+# kr_freeable_oldest MOUNT <CANDIDATES: print them as kr_freeable_largest does, but without holders. Of the small, the
 # medium and the large files, at most the 20,000 oldest each. awk counts by day: sort would want a temporary file.
-kr_ladder_oldest() {
+kr_freeable_oldest() {
   awk -F '\t' -v mount="$1" -v most=20000 '
     $2 > 0 {
       row[++n] = substr($1, 3) " " $2 " " $3 " - " mount " " $4
@@ -215,9 +215,9 @@ kr_ladder_oldest() {
     }'
 }
 
-# kr_ladder_mail MOUNT SECONDS: print an overgrown mail queue as RUNG TAB FILES TAB HOW TAB PATH. Helps only if inodes
-# are short: the queue is packed into one file, not deleted. Reports a timeout like kr_ladder.
-kr_ladder_mail() {
+# kr_freeable_mail MOUNT SECONDS: print an overgrown mail queue as LEVEL TAB FILES TAB HOW TAB PATH. Helps only if
+# inodes are short: the queue is packed into one file, not deleted. Reports a timeout like kr_freeable.
+kr_freeable_mail() {
   local queue queue_at
   queue=/var/spool/postfix/maildrop
   [ -d "$queue" ] || return 0

@@ -16,7 +16,7 @@ from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 __all__ = ["Event", "Exchange", "execute", "is_paramiko"]
 
-_PAUSE = 0.02  # seconds between two looks for the prompt of sudo
+_PAUSE = 0.02  # seconds between two polls for the prompt of sudo
 _PATIENCE = 30  # seconds to wait for that prompt
 _CHUNK = 1 << 16  # bytes
 

@@ -4,8 +4,8 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 """
 
 from .cluster import LAYERS, Cluster, Node, facts_of, once
+from .diagnosis import Diagnosis, Forecast
 from .findings import Finding, Outcome, Severity
-from .judgement import Forecast, Judgement
 from .steps import EFFECT_LABELS, Args_co, Choice, Effects, Refusal, Step, effects_of
 
 __all__ = [
@@ -14,10 +14,10 @@ __all__ = [
     "Args_co",
     "Choice",
     "Cluster",
+    "Diagnosis",
     "Effects",
     "Finding",
     "Forecast",
-    "Judgement",
     "Node",
     "Outcome",
     "Refusal",

@@ -27,7 +27,7 @@ from .._inspect.experiments.experiments import Experiment
 from .._inspect.fencing.running import Running
 from .._inspect.fencing.silent import SilentNode
 from .._inspect.health_tests.canary import PodCanary
-from .._inspect.health_tests.questions import Asked, Services
+from .._inspect.health_tests.pod_requests import RequestResults, Services
 from .._inspect.holders.holders import ResourceHolder
 from .._inspect.host.host import HostFacts
 from .._inspect.host.motion import Motion
@@ -89,7 +89,7 @@ class Node:
     distribution: str = ""
     # Layer -> when it was read, if that was before seen_at.
     kept_from: dict[str, datetime] = field(default_factory=dict)
-    # Recent changes, read by the second look; None if the node has no problem or that look failed.
+    # Recent changes, from a follow-up read; None if the node has no problem or that read failed.
     history: History | None = None
     # What is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone.
     runs: tuple[str, ...] = ()
@@ -99,9 +99,9 @@ class Node:
     listed_as: tuple[str, ...] = ()
     # Missing tools without which no layer could be inspected.
     lacks: tuple[str, ...] = ()
-    # What the second look read about failed connections; None if none concerns this node.
+    # What the follow-up read has found about failed connections; None if none concerns this node.
     traces: Traces | None = None
-    # What the second look has read about add-ons since the last inspection; None if nothing called for that.
+    # What the follow-up read has found about add-ons since the last inspection; None if nothing called for that.
     addons: AddonFacts | None = None
     # What the next boot will use; only check-reboot reads it.
     boot: BootFacts | None = None
@@ -192,7 +192,7 @@ class Cluster:
     # Whether the API server accepts the tokens in the Secrets of failing pods.
     stored_tokens: StoredTokens = field(default_factory=StoredTokens)
     # Host -> what its pods were asked. A large cluster has only a sample.
-    asked: dict[str, Asked] = field(default_factory=dict)
+    asked: dict[str, RequestResults] = field(default_factory=dict)
     services: Services = field(default_factory=Services)
     # The parts of failing paths, each tried alone. Empty unless something fails.
     experiments: tuple[Experiment, ...] = ()

@@ -15,7 +15,7 @@
   run_once: true
   when:
     - not ansible_check_mode
-    - survey_judgement.has_put_off
+    - survey_diagnosis.has_put_off
   register: controllers_awaited
 
 - name: Run the repairs of kubelets that were put off
@@ -42,10 +42,10 @@
   kuberevive.cluster.settle:
     seconds: 150
     leaders: false
-    stuck_on: "{{ survey_judgement.stuck_on }}"
+    stuck_on: "{{ survey_diagnosis.stuck_on }}"
   when:
     - not ansible_check_mode
-    - survey_judgement.awaits_api
+    - survey_diagnosis.awaits_api
   register: controllers_settled
 
 - name: Inspect the nodes again

@@ -15,5 +15,5 @@
   loop: "{{ ansible_play_hosts_all[: ansible_play_hosts_all.index(inventory_hostname)] }}"
   loop_control:
     loop_var: etcd_earlier
-  when: "'etcd_quorum_restore' in survey_judgement.kinds"
+  when: "'etcd_quorum_restore' in survey_diagnosis.kinds"
   changed_when: false

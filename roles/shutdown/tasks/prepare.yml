@@ -31,6 +31,6 @@
 - name: Note what speaks against the shutdown
   ansible.builtin.set_fact:
     shutdown_concerns:
-      - "{{ survey_judgement.ending }}"
+      - "{{ survey_diagnosis.ending }}"
       - "{{ '' if shutdown_backup.changed and not shutdown_backup.backup.proof.problems | default([]) else shutdown_backup.msg }}"
   run_once: true

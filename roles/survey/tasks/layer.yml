@@ -8,4 +8,4 @@
   kuberevive.cluster.judge:
     phases: "{{ survey_phases }}"
   run_once: true
-  register: survey_judgement
+  register: survey_diagnosis

@@ -5,7 +5,7 @@
   run_once: true
 
 - name: Inspect the nodes and plan the repairs
-  ansible.builtin.import_tasks: look.yml
+  ansible.builtin.import_tasks: inspect.yml
   vars:
     survey_show: plan
 
@@ -21,9 +21,9 @@
     - kuberevive_evidence | kuberevive.cluster.typed('bool')
     - kuberevive_report_dir | length > 0
     - not ansible_check_mode
-    - survey_judgement.kinds | length > 0
-    - survey_judgement | kuberevive.cluster.findings(severity='critical') | length > 0
-    - inventory_hostname in survey_judgement.keep_logs_of
+    - survey_diagnosis.kinds | length > 0
+    - survey_diagnosis | kuberevive.cluster.findings(severity='critical') | length > 0
+    - inventory_hostname in survey_diagnosis.keep_logs_of
 
 # A phase also visits hosts without a step, because an earlier repair may uncover one. Without any change, none can.
 # A preview visits them if a consent is missing, too: the command only asks about phases that had their turn.
@@ -32,9 +32,9 @@
     name: "{{ survey_visit.1 }}"
     groups: ["kr_{{ survey_visit.0.key }}"]
   loop: >-
-    {{ survey_judgement.order | dict2items | subelements('value')
-       if survey_judgement.kinds or survey_judgement.may_change
-          or (ansible_check_mode and survey_judgement.refused | selectattr('consent') | list)
+    {{ survey_diagnosis.order | dict2items | subelements('value')
+       if survey_diagnosis.kinds or survey_diagnosis.may_change
+          or (ansible_check_mode and survey_diagnosis.refused | selectattr('consent') | list)
        else [] }}
   loop_control:
     loop_var: survey_visit

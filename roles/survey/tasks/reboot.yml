@@ -5,13 +5,13 @@
   run_once: true
 
 - name: Inspect the nodes and report what would not come back
-  ansible.builtin.import_tasks: look.yml
+  ansible.builtin.import_tasks: inspect.yml
   vars:
     survey_show: diagnosis
     survey_next_boot: true
 
 - name: Fail if something would not come back
   ansible.builtin.fail:
-    msg: "{{ survey_judgement.ending }}"
-  when: survey_judgement.ending | length > 0
+    msg: "{{ survey_diagnosis.ending }}"
+  when: survey_diagnosis.ending | length > 0
   run_once: true

@@ -8,7 +8,7 @@
   kuberevive.cluster.judge:
     phases: "{{ survey_phases + ['causes'] }}"
   run_once: true
-  register: survey_judgement
+  register: survey_diagnosis
 
 - name: Run these repairs
   ansible.builtin.import_tasks: steps.yml

@@ -1,18 +1,18 @@
 ---
 - name: Repair the node
-  when: survey_judgement.steps[inventory_hostname] | default([]) | length > 0
+  when: survey_diagnosis.steps[inventory_hostname] | default([]) | length > 0
   vars:
-    survey_step: "{{ survey_judgement.steps[inventory_hostname] | selectattr('kind', 'in', survey_round) | first | default({}) }}"
+    survey_step: "{{ survey_diagnosis.steps[inventory_hostname] | selectattr('kind', 'in', survey_round) | first | default({}) }}"
   block:
     - name: Run the planned steps
       ansible.builtin.include_tasks: step.yml
-      loop: "{{ survey_judgement.rounds }}" # the same for every node, so that they work in parallel
+      loop: "{{ survey_diagnosis.rounds }}" # the same for every node, so that they work in parallel
       loop_control:
         loop_var: survey_round
   rescue:
     - name: Record the failed step
       kuberevive.cluster.step_failed:
-        rounds: "{{ survey_judgement.rounds }}"
+        rounds: "{{ survey_diagnosis.rounds }}"
       register: survey_failed
 
     - name: Go on as far as that failure allows

@@ -7,7 +7,7 @@
   run_once: true
 
 - name: Inspect the nodes
-  ansible.builtin.import_tasks: look.yml
+  ansible.builtin.import_tasks: inspect.yml
   vars:
     survey_show: nothing
 

@@ -18,7 +18,7 @@ from builders.evidence import FOLDER, files_of, packed
 from builders.next_boot import lab
 from builders.situations import refusing
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.coverage import coverage
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Backup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.salvage import Salvage
@@ -26,8 +26,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.preche
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site_checks.definitions import SiteCheck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site_checks.site import SiteResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call, evidence_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 from kuberevive.main import main
 
@@ -81,7 +81,7 @@ def test_an_archive_has_all_that_was_known(tmp_path, make):
 def test_the_command_gives_the_findings_the_files_and_the_exit_code(tmp_path, diagnose):
     code, said = diagnose(packed(tmp_path, files_of(BROKEN)))
     report = json.loads(Path("report.json").read_text(encoding="utf-8"))
-    assert [f["summary"] for f in report["findings"]] == [f.summary for f in judged(BROKEN).findings]
+    assert [f["summary"] for f in report["findings"]] == [f.summary for f in diagnosed(BROKEN).findings]
     assert (code, report["judged_at"], report["run"]) == (2, BROKEN.now.isoformat(), FOLDER.partition("-")[2])
     assert f"as it was at {BROKEN.now:%Y-%m-%d %H:%M:%S} UTC" in said
     assert "kuberevive recover -i INVENTORY" in said
@@ -133,13 +133,13 @@ def without_layer(files):
     ids=["a read", "a fact", "a host", "a layer"],
 )
 def test_what_an_archive_lacks_is_could_not_tell(tmp_path, change, why):
-    report = judge_archive(packed(tmp_path, change(files_of(HEALTHY))))
-    assert any(why in outcome.why for outcome in report.judgement.unproven)
-    assert (report.end[0], report.judgement.steps) == ("not_proven", ())
+    report = report_of_archive(packed(tmp_path, change(files_of(HEALTHY))))
+    assert any(why in outcome.why for outcome in report.diagnosis.unproven)
+    assert (report.end[0], report.diagnosis.steps) == ("not_proven", ())
 
 
 def test_a_read_of_a_node_that_was_never_made_is_could_not_tell(tmp_path):
-    unknown = judge_archive(packed(tmp_path, files_of(BROKEN))).judgement.unknown
+    unknown = report_of_archive(packed(tmp_path, files_of(BROKEN))).diagnosis.unknown
     assert ("read.history", "m3") in {(outcome.code, outcome.host) for outcome in unknown}
 
 
@@ -147,8 +147,8 @@ def test_a_read_of_a_node_that_was_never_made_is_could_not_tell(tmp_path):
 def test_an_archive_with_only_some_nodes_facts_invents_no_fault(tmp_path, left_out):
     """1.3.0 saved no cluster.json, and nothing of a node that was unreachable or had no problem."""
     files = {name: text for name, text in files_of(HEALTHY).items() if name != CLUSTER and f"/{left_out}/" not in name}
-    report = judge_archive(packed(tmp_path, files))
-    assert (report.judgement.findings, report.end[0]) == ((), "not_proven")
+    report = report_of_archive(packed(tmp_path, files))
+    assert (report.diagnosis.findings, report.end[0]) == ((), "not_proven")
 
 
 def flipped(content):

@@ -16,7 +16,7 @@ import yaml
 from ansible.errors import AnsibleFilterError
 from builders.ansible_playbook import ansible_playbook
 from builders.captured import answers, captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.unusual_pods import with_separate_values
 from builders.wire import read_probe
 
@@ -29,7 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import Member
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis
 
 ROOT = Path(__file__).resolve().parents[3]
 CONF = "/etc/kubernetes"
@@ -51,9 +51,9 @@ def files(profile: str = "current") -> dict[str, str]:
 def place(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A directory with the report.json of a cluster after a power loss."""
     cluster = captured("current", "power-loss")
-    found, outcomes = judge(cluster)
+    found, outcomes = diagnose(cluster)
     made = tmp_path_factory.mktemp("place")
-    report.save(made, Judgement(found, *plan(cluster, found), (), outcomes), cluster, would=0, done=[], run_id="r1")
+    report.save(made, Diagnosis(found, *plan(cluster, found), (), outcomes), cluster, would=0, done=[], run_id="r1")
     return made
 
 

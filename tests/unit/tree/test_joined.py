@@ -33,7 +33,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.step_text i
 PLUGINS = Path(_sh.__file__).parents[2]
 HEAD = ["KR_RUN=run1", "KR_STEP=try@here", "KR_LIMIT=9", "KR_GRACE=9"]
 # Who may send a text to a node at all.
-SENDERS = {"plugin_utils/_transport/channel.py", "plugin_utils/_actions/step_base.py", "plugin_utils/_actions/look.py"}
+SENDERS = {
+    "plugin_utils/_transport/channel.py",
+    "plugin_utils/_actions/step_base.py",
+    "plugin_utils/_actions/inspection.py",
+}
 # These send what the entry of a kind of step names.
 OF_THE_KINDS = {"plugin_utils/_actions/step_base.py", "plugin_utils/_actions/precheck.py"}
 

@@ -21,7 +21,7 @@ from ..._repair.clients.etcd_args import member_of, peer_args
 from ..._run.store import RunStore
 from ..._transport.answer import Answer
 from ...model import Cluster, Node
-from ..look import in_parallel
+from ..inspection import in_parallel
 from ..reads.read import Reader
 from ..reads.sections import ask_sections
 

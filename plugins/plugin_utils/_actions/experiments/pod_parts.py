@@ -59,9 +59,9 @@ def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
     if not ready:
         yield Attempt(f"the Service {service}", "fails", "has no ready endpoint")
         return
-    args = {"questions": "", "pid": split.pid or "", "dns_name": split.dns_name}
+    args = {"requests": "", "pid": split.pid or "", "dns_name": split.dns_name}
     asked = [f"{endpoint.address} {endpoint.port}" for endpoint in ready[:_MOST]]
-    answer = bench.work.pipe("endpoint_questions.sh", {**args, "endpoints": asked}, bench.limit, split.host)
+    answer = bench.work.pipe("endpoint_requests.sh", {**args, "endpoints": asked}, bench.limit, split.host)
     outcomes = {row[1]: row[2:] for row in map(str.split, finished(answer, split.host).rest) if row[0] == "endpoint"}
     for endpoint in ready[:_MOST]:
         yield _attempt(bench, split, service, endpoint, outcomes.get(endpoint.address) or ["unknown"])

@@ -1,1 +1,1 @@
-"""Test the functions of a cluster: questions from its pods, and canary pods."""
+"""Make the health tests: test requests from running pods, and canary pods."""

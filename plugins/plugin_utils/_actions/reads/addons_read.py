@@ -1,4 +1,4 @@
-"""The second look at add-ons: their pods' last words and the CNI files on nodes, their objects on one master."""
+"""The follow-up read of add-ons: their pods' last words and the CNI files on nodes, their objects on one master."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def whole_objects(paths: Sequence[str]) -> str:
 
 def _due(known: Known) -> Iterator[tuple[str, Sequence[str]]]:
     """Yield each host with a failing add-on, and its pods."""
-    asked = nodes_to_ask(known.cluster, known.judgement.findings)
+    asked = nodes_to_ask(known.cluster, known.diagnosis.findings)
     return ((host, asked[host]) for host in list(asked)[:MOST_NODES] if not is_known(known.cluster, host))
 
 

@@ -90,11 +90,11 @@ def _objects(work: Reader, cluster: Cluster, name: str) -> Objects | str:
 
 def _steps(known: Known) -> Iterator[Step]:
     """Yield the planned steps, and those that only lack a consent, so that the operator gets all questions at once."""
-    judgement, phases = known.judgement, known.scope.phases
+    diagnosis, phases = known.diagnosis, known.scope.phases
     is_all = known.scope.is_shown or not phases or not set(phases) <= set(PHASES)
-    yield from (step for step in judgement.steps if is_all or step.phase in phases)
-    for refusal in judgement.refusals:
-        if refusal.consent and (step := if_allowed(refusal, known.cluster, judgement.findings)):
+    yield from (step for step in diagnosis.steps if is_all or step.phase in phases)
+    for refusal in diagnosis.refusals:
+        if refusal.consent and (step := if_allowed(refusal, known.cluster, diagnosis.findings)):
             yield step
 
 

@@ -28,7 +28,7 @@ def _due(known: Known) -> Iterator[_Item]:
     cluster = known.observed
     if known.scope.purpose in ("trial", "wait") or cluster.asks_next_boot:
         return
-    findings = known.judgement.findings
+    findings = known.diagnosis.findings
     for subject, host in due_comparisons(cluster, findings, symptoms(findings, known.cluster)):
         if not known.cluster.predicted or (subject, host) in cluster.comparisons:  # --check inspects again, too
             yield subject, host, cluster.node(host).seen_at

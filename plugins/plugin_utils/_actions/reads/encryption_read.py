@@ -24,7 +24,7 @@ from ..._run.proving import LAST_PHASE
 from ..._run.store import RunStore
 from ..._transport.waiting import wait
 from ...model import Cluster, Node
-from ..look import look
+from ..inspection import inspect_hosts
 from .read import ClusterRead, Known, Reader
 
 __all__ = ["prove"]
@@ -40,7 +40,7 @@ def prove(work: Reader, known: Known, *, waits: bool) -> EncryptionProof:
     """
     cluster = _as_it_is(known)
     if waits and not known.scope.check_mode and _has_started(work, known.store, cluster):
-        look(work, [node.name for node in cluster.control_plane], work.variables)
+        inspect_hosts(work, [node.name for node in cluster.control_plane], work.variables)
         cluster = _as_it_is(Known(known.store, known.scope, known.own))
     client = EncryptionClient(work)
     for node in cluster.masters:

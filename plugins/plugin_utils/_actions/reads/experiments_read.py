@@ -15,7 +15,7 @@ from ..._diagnose.inquiry import symptoms
 from ..._inspect.experiments.experiments import Attempt, Experiment, Kind, Split
 from ..._repair.registry import Refuse
 from ..._repair.work import StepRefused
-from ..._run.judgement import findings_of
+from ..._run.diagnosis import findings_of
 from ..._run.proving import LAST_PHASE
 from ..._transport.waiting import scaled
 from ..experiments import list_parts, pod_parts, request_parts
@@ -55,7 +55,7 @@ def _due(known: Known) -> Iterator[tuple[Split, ...]]:
         return
     is_old = bool(steps or (ended and any(n.seen_at and n.seen_at > ended + _FRESH for n in cluster.masters)))
     # What the results explain would otherwise no longer look like a symptom.
-    findings = findings_of(replace(cluster, experiments=()))[0] if cluster.experiments else known.judgement.findings
+    findings = findings_of(replace(cluster, experiments=()))[0] if cluster.experiments else known.diagnosis.findings
     wanted = openings(symptoms(findings, cluster), findings, cluster)
     made = {experiment.split for experiment in cluster.experiments}
     if is_old or not made.issuperset(wanted):

@@ -23,7 +23,7 @@ def _due(known: Known) -> list[str]:
         return []
     if identity(cluster) and _has_waiting_volume(cluster):
         return [str(directory)]
-    return [str(directory)] if known.scope.is_verdict and symptoms(known.judgement.findings, cluster) else []
+    return [str(directory)] if known.scope.is_verdict and symptoms(known.diagnosis.findings, cluster) else []
 
 
 def _has_waiting_volume(cluster: Cluster) -> bool:

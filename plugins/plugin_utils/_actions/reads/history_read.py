@@ -36,7 +36,7 @@ def history_of(work: Reader, store: RunStore, cluster: Cluster, host: str) -> Hi
 
 def _due(known: Known) -> Iterator[tuple[str, frozenset[str]]]:
     """Yield each host with a problem whose history is outdated, with all such hosts: they are no good peers."""
-    problems = troubled_hosts(known.cluster, known.judgement.findings)
+    problems = troubled_hosts(known.cluster, known.diagnosis.findings)
     for host in problems[:MOST_NODES]:
         node = known.cluster.node(host)
         if _is_outdated(known.store, host, node.history) or _awaits_config_map(known.cluster, node):

@@ -18,9 +18,9 @@ _PLACES = ("/etc", "/root", "/var/lib/kuberevive", "/var/backups", "/home", "/op
 
 def _due(known: Known) -> list[str]:
     """Return the masters to search: each once in a run, before new keys are offered or made."""
-    cluster, judgement = known.cluster, known.judgement
-    is_offered = any(TO_NEW in refusal.consent or refusal.kind == "keys_new" for refusal in judgement.refusals)
-    if not is_offered and all(finding.code != "pki.account_key_lost" for finding in judgement.findings):
+    cluster, diagnosis = known.cluster, known.diagnosis
+    is_offered = any(TO_NEW in refusal.consent or refusal.kind == "keys_new" for refusal in diagnosis.refusals)
+    if not is_offered and all(finding.code != "pki.account_key_lost" for finding in diagnosis.findings):
         return []
     return [node.name for node in cluster.masters if node.pki is not None and node.name not in cluster.found_keys]
 

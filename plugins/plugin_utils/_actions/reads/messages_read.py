@@ -24,7 +24,7 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
     """Yield each host with the pods that it has to read by name. Only the verdict shows the lines."""
     if not known.scope.is_verdict:
         return
-    wanted = logs_to_read(known.judgement, known.cluster)
+    wanted = logs_to_read(known.diagnosis, known.cluster)
     if boolean(known.scope.settings.get("kuberevive_save_evidence") or False, strict=False):  # it is judged elsewhere
         wanted |= {node.name: set() for node in known.cluster.hosts if node.host and node.name not in wanted}
     for host, pods in list(wanted.items())[:_MOST_NODES]:

@@ -11,12 +11,12 @@ from ansible.errors import AnsibleError
 
 from ..._diagnose.starting import crashing_pods
 from ..._inspect.host.motion import Motion
-from ..._run import settling
+from ..._run import recovery_wait
 from ..._run.proving import LAST_PHASE
 from ..._run.store import RunStore
 from ..._transport.waiting import scaled
-from ...model import Cluster, Judgement
-from ..look import in_parallel
+from ...model import Cluster, Diagnosis
+from ..inspection import in_parallel
 from .read import ClusterRead, Known, Reader
 
 __all__ = ["FRESH", "has_waited", "note_returns", "note_wait"]
@@ -53,10 +53,10 @@ def _patience(store: RunStore) -> timedelta:
     return timedelta(seconds=scaled(_AFTER_REPAIR if _repaired_at(store) else _PATIENCE))
 
 
-def note_returns(store: RunStore, judgement: Judgement, cluster: Cluster) -> bool:
+def note_returns(store: RunStore, diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Remember what is down. Tell whether something has come back for the first time: a crash loop is no progress."""
     before, back = store.note("down") or (set(), set())
-    down = settling.what_is_down(judgement, cluster)
+    down = recovery_wait.what_is_down(diagnosis, cluster)
     store.put_note("down", (down, back | (before - down)))
     return bool(before - down - back)
 
@@ -65,18 +65,18 @@ def _due(known: Known) -> list[str]:
     """Return the hosts to watch, if progress decides what follows: the advice to wait, or a wait without repairs."""
     scope, cluster = known.scope, known.cluster
     is_last = scope.purpose == "nothing" and not set(scope.phases) - {LAST_PHASE}
-    is_late = has_waited(known.store) and bool(known.judgement.critical or known.judgement.unproven)
+    is_late = has_waited(known.store) and bool(known.diagnosis.critical or known.diagnosis.unproven)
     is_late = is_late or (scope.purpose == "wait" and has_waited(known.store))
-    may_wait = scope.purpose == "wait" or (is_last and (is_late or not settling.has_repaired(cluster)))
+    may_wait = scope.purpose == "wait" or (is_last and (is_late or not recovery_wait.has_repaired(cluster)))
     if cluster.predicted or not (scope.is_verdict or may_wait):
         return []
     fresh = {host for host, motion in cluster.motions.items() if cluster.now - motion.measured_at <= FRESH}
-    return [host for host in settling.to_watch(known.judgement, cluster, has_waited=is_late) if host not in fresh]
+    return [host for host in recovery_wait.to_watch(known.diagnosis, cluster, has_waited=is_late) if host not in fresh]
 
 
 def _read(work: Reader, known: Known, hosts: Sequence[str]) -> dict[str, Motion]:
     store, motions, parent = known.store, dict(known.cluster.motions), os.getpid()
-    programs = settling.to_watch(known.judgement, known.cluster, has_waited=True)
+    programs = recovery_wait.to_watch(known.diagnosis, known.cluster, has_waited=True)
 
     def watch(host: str) -> None:
         if os.getpid() != parent:
@@ -90,7 +90,7 @@ def _read(work: Reader, known: Known, hosts: Sequence[str]) -> dict[str, Motion]
 
     in_parallel(hosts, watch)
     now = datetime.now(timezone.utc)
-    has_returned = note_returns(store, known.judgement, known.cluster)
+    has_returned = note_returns(store, known.diagnosis, known.cluster)
     recovered = "a component or a node has come back" if has_returned else ""
     for host in hosts:
         if (sign := store.note(f"motion-{host}")) is None:  # unmeasured is not still

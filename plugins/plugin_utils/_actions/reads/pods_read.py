@@ -1,14 +1,14 @@
-"""Test the functions of the cluster with questions from its pods."""
+"""Make the health tests that are test requests from pods."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from typing import Literal
 
-from ..._inspect.health_tests.questions import Asked, Services
-from ..._run.judgement import findings_of
+from ..._inspect.health_tests.pod_requests import RequestResults, Services
+from ..._run.diagnosis import findings_of
 from ..._run.proving import LAST_PHASE, failing_hosts
-from ..health_tests.asking import BEGUN, SAMPLE, ask_pods
+from ..health_tests.sending import BEGUN, SAMPLE, ask_pods
 from .read import ClusterRead, Known, Reader
 
 __all__: list[str] = []
@@ -36,7 +36,7 @@ def _due(known: Known) -> Iterator[Literal["ask", "forget"]]:
         yield "ask"
 
 
-def _read(work: Reader, known: Known, due: Sequence[Literal["ask", "forget"]]) -> dict[str, Asked]:
+def _read(work: Reader, known: Known, due: Sequence[Literal["ask", "forget"]]) -> dict[str, RequestResults]:
     if "forget" in due:
         known.store.put_fact("services", Services())
         return {}

@@ -14,24 +14,24 @@ _ASKED = "prechecked"  # the note of the questions that the stored prechecks bel
 
 def _replacing(known: Known) -> list[str]:
     """Return the steps that replace pods, and whose consent only covers those that its question has listed."""
-    return [step.id for step in known.judgement.steps if step.bound_consent and "replaces" in step.args]
+    return [step.id for step in known.diagnosis.steps if step.bound_consent and "replaces" in step.args]
 
 
 def _covering(work: Reader, known: Known, steps: Sequence[str]) -> dict[str, frozenset[str]]:
-    return without_unshown_pods(work, known.judgement, known.cluster)[1].bound
+    return without_unshown_pods(work, known.diagnosis, known.cluster)[1].bound
 
 
 def _questions(known: Known) -> list[object]:
     """Return what the operator will be asked, unless it was checked and no step has run since."""
     if not known.scope.is_shown:
         return []
-    asking = {(no.kind, no.host, no.bound_consent) for no in known.judgement.refusals if no.consent}
+    asking = {(no.kind, no.host, no.bound_consent) for no in known.diagnosis.refusals if no.consent}
     questions = asking, known.cluster.attempts
     return [questions] if asking and questions != known.store.note(_ASKED) else []
 
 
 def _obstacles(work: Reader, known: Known, questions: Sequence[object]) -> Obstacles:
-    found = obstacles(work, known.judgement, known.cluster)
+    found = obstacles(work, known.diagnosis, known.cluster)
     known.store.put_note(_ASKED, questions[0])
     return found
 

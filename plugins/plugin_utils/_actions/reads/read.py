@@ -13,10 +13,10 @@ from typing import Any, Generic, Literal, Protocol, TypeVar
 
 from ..._repair.predict import predict
 from ..._repair.work import Work
-from ..._run.judgement import cluster_of, judged
+from ..._run.diagnosis import cluster_of, diagnosed
 from ..._run.store import RunStore
-from ...model import Cluster, Judgement
-from ..look import in_parallel
+from ...model import Cluster, Diagnosis
+from ..inspection import in_parallel
 
 __all__ = ["READS", "ClusterRead", "Known", "NodeRead", "Purpose", "Read", "Reader", "Scope", "load"]
 
@@ -36,7 +36,7 @@ class Reader(Work, Protocol):
 
 @dataclass(frozen=True)
 class Scope:
-    """What is judged, and what for."""
+    """What is diagnosed, and what for."""
 
     purpose: Purpose
     groups: Mapping[str, list[str]]
@@ -84,9 +84,9 @@ class Known:
         return predict(self.observed, self.store.effects()) if self.scope.check_mode else self.observed
 
     @cached_property
-    def judgement(self) -> Judgement:
+    def diagnosis(self) -> Diagnosis:
         """Return the findings and the plan."""
-        return judged(self.cluster)
+        return diagnosed(self.cluster)
 
 
 @dataclass(frozen=True)

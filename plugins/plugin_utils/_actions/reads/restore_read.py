@@ -28,7 +28,7 @@ _BLOCK = 4096  # bytes; a snapshot's checksum follows its last block
 def _source(known: Known) -> Source | None:
     if known.scope.purpose in ("wait", "trial"):
         return None
-    return file_to_restore(known.cluster, known.judgement.findings)
+    return file_to_restore(known.cluster, known.diagnosis.findings)
 
 
 def _due_file(known: Known) -> Iterator[_File]:

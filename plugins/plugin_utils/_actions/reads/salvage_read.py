@@ -22,7 +22,7 @@ _File = tuple[str, str]  # host and path
 
 def _due(known: Known) -> Iterator[_File]:
     found = known.cluster.salvages
-    wanted = to_examine(known.cluster, known.judgement.findings)
+    wanted = to_examine(known.cluster, known.diagnosis.findings)
     return (file for file in wanted if file not in found or found[file].unexamined)
 
 

@@ -8,7 +8,7 @@ from ..._inspect.probe_script import assemble
 from ..._inspect.records import ProbeError, Section, read_probe
 from ..._transport.waiting import scaled
 from ...model import Cluster
-from ..look import overrides_of, run_probe
+from ..inspection import overrides_of, run_probe
 from .read import Reader
 
 __all__ = ["MOST_NODES", "ask_sections", "node_name"]

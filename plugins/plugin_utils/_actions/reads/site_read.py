@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ..._inspect.site_checks.site import SiteResult
-from ..site_look import has_site_checks, run_site_checks
+from ..site_inspection import has_site_checks, run_site_checks
 from .read import ClusterRead, Known, Reader
 
 __all__: list[str] = []

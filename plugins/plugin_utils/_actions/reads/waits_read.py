@@ -20,7 +20,7 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
     # A wait and a trial judge every few seconds, and plan nothing.
     if known.scope.purpose in ("wait", "trial") or known.cluster.predicted or known.cluster.asks_next_boot:
         return
-    for node in hosts_to_measure(known.judgement.findings, known.cluster)[:_MOST]:
+    for node in hosts_to_measure(known.diagnosis.findings, known.cluster)[:_MOST]:
         if node.waits is None:
             yield node.name, programs_of(node)
 

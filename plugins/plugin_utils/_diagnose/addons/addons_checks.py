@@ -8,8 +8,8 @@ from ...model import Cluster, Node
 from ..common.advice import READ_ERROR_AND_EVENTS, READ_POD_EVENTS, Advice
 from ..common.checklist import CouldNotTell, FindingType, Found, NotApplicable, Ok, Verdict, check
 from ..common.unfinished import OF_ADDONS, marks, outdated_pods, unfinished
-from ..logs.complaints import Complaint, complaints_of
 from ..logs.errors import Refused, Unreachable
+from ..logs.logged_errors import LoggedError, errors_of
 from ..views.leases import heartbeats
 from ..views.lists import why_unlisted
 from ..views.rbac import reporting_master, started_empty
@@ -144,14 +144,14 @@ def _addons(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
 
 
-def _turned_away(master: Node, cluster: Cluster) -> list[Complaint]:
+def _turned_away(master: Node, cluster: Cluster) -> list[LoggedError]:
     """Return kube-proxy's errors about the server in its ConfigMap, on nodes whose kubelets report through another one.
 
     That server may work from the master that has tried it, as 127.0.0.1 does, or lack this name in its certificate.
     """
     server, beats = master.controllers.proxy_server if master.controllers is not None else "", heartbeats(cluster)
     found = []
-    for each in complaints_of(cluster, "kube-system/kube-proxy") if server and beats else ():
+    for each in errors_of(cluster, "kube-system/kube-proxy") if server and beats else ():
         node = cluster.node(each.host)
         has_other = node.kubelet is not None and server not in node.kubelet.kubeconfig_server
         is_about_it = isinstance(each.error, Unreachable) or (isinstance(each.error, Refused) and each.error.name)

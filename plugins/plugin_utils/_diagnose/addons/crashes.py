@@ -17,7 +17,7 @@ from . import corefile
 from .corefile_errors import corrected
 from .suspects import Down
 
-__all__ = ["Crash", "complaint_of", "crash_of", "in_arguments", "in_files"]
+__all__ = ["Crash", "crash_of", "error_of", "in_arguments", "in_files"]
 
 # A quoted word, an address, or a file that could not be opened.
 _VALUES = re.compile(
@@ -73,7 +73,7 @@ def crash_of(down: Down, facts: AddonFacts) -> Crash | None:
     return None
 
 
-def complaint_of(down: Down) -> str:
+def error_of(down: Down) -> str:
     """Return the last error in the pod's newest log, or ""."""
     words = down.node.addons.words if down.node.addons else ()
     return next((_fatal(each.lines).text for each in words if each.pod == down.pod.name), "")

@@ -1,4 +1,4 @@
-"""Decide why each add-on fails, from what the second look has read. Pure."""
+"""Decide why each add-on fails, from the result of the follow-up read. Pure."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from ..workloads.pods import pods_of
 from ..workloads.roles import DNS, NETWORK, PROXY, Role, role_of
 from ..workloads.workloads import Addon, Cause, addons_in, applied
 from . import corefile
-from .crashes import Crash, complaint_of, crash_of, in_arguments, in_files
+from .crashes import Crash, crash_of, error_of, in_arguments, in_files
 from .elsewhere import has_proven_map, has_proven_template
 from .permissions import denials, missing_rules
 from .revisions import reverted
 from .serving import domain_of, in_corefile, in_service
-from .suspects import Down, down_pods, failed_functions, reader
+from .suspects import Down, down_pods, failed_health_tests, reader
 
 __all__ = ["Fault", "cause_of", "edits_for", "fatal_error", "fault_of", "faults", "last_words", "network_fault"]
 
@@ -109,7 +109,7 @@ def last_words(cluster: Cluster, workload: str) -> tuple[str, ...]:
     return tuple(
         f"{each.pod.name} on {each.node.name}: {said}"
         for each in pods[:1]
-        for said in (_stage(each)[1], _start_error(each, cluster), complaint_of(each))
+        for said in (_stage(each)[1], _start_error(each, cluster), error_of(each))
         if said
     )
 
@@ -145,9 +145,9 @@ def _may_be_spare(addon: Addon | None) -> bool:
 
 
 def _has_failed(role: Role, cluster: Cluster) -> bool:
-    """Tell whether a function fails that this add-on itself provides."""
-    own = {PROXY: {"service"}, NETWORK: {"pod_address", "pod_to_pod"}}.get(role, set(role.functions))
-    return bool(failed_functions(cluster) & own)
+    """Tell whether a health test fails that depends on this add-on itself."""
+    own = {PROXY: {"service"}, NETWORK: {"pod_address", "pod_to_pod"}}.get(role, set(role.health_tests))
+    return bool(failed_health_tests(cluster) & own)
 
 
 def _has_stale_rules(addon: Addon, cluster: Cluster) -> bool:
@@ -216,7 +216,7 @@ def _is_new_failure(addon: Addon, down: Down) -> bool:
     statuses = dig(pod, "status", "containerStatuses") or ()
     if _stage(down)[0] in ("image", "volume"):
         return pod is not None and not all(each.get("imageID") for each in statuses)
-    if _stage(down)[0] == "readiness" and search(complaint_of(down), "server_unreachable"):
+    if _stage(down)[0] == "readiness" and search(error_of(down), "server_unreachable"):
         return False
     reasons = {dig(each, key, "terminated", "reason") for each in statuses for key in ("state", "lastState")}
     return pod is not None and not reasons & {"Unknown", "Error"}
@@ -253,7 +253,7 @@ def _without_pods(addon: Addon, cluster: Cluster) -> Cause | None:
 
 
 def _is_missed(addon: Addon, cluster: Cluster) -> bool:
-    """Tell whether the function of an add-on without pods fails. kube-proxy would disturb a plugin that replaces it."""
+    """Tell whether a health test of an add-on without pods fails. kube-proxy would disturb its replacement."""
     return addon.role is not PROXY and _has_failed(addon.role, cluster)
 
 

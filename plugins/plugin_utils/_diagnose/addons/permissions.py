@@ -11,9 +11,9 @@ from typing import Any
 from ..._inspect.rbac.grants import Grant
 from ...model import Cluster
 from ..common.object_edits import Field, ObjectEdit
-from ..logs.complaints import complaints_of
 from ..logs.denials import all_grants, edited_defaults
 from ..logs.errors import Forbidden
+from ..logs.logged_errors import errors_of
 from ..workloads.workloads import Addon, Cause
 
 __all__ = ["denials", "missing_rules"]
@@ -36,7 +36,7 @@ def _account(addon: Addon) -> str:
 def denials(addon: Addon, cluster: Cluster) -> dict[Forbidden, str]:
     """Map each request that the add-on's own service account is denied to the add-on's words about it."""
     user = f"system:serviceaccount:{addon.space}:{_account(addon)}"
-    found = ((each.error, each) for each in complaints_of(cluster, addon.name))
+    found = ((each.error, each) for each in errors_of(cluster, addon.name))
     return {
         e: f"{each.pod} on {each.host}: {each.said}" for e, each in found if isinstance(e, Forbidden) if e.user == user
     }

@@ -10,7 +10,7 @@ from ..._inspect.packets.ip_text import is_within
 from ...model import Cluster
 from ..common.object_edits import Field, ObjectEdit
 from ..common.recent import DAY
-from ..workloads.answers import failed_questions
+from ..workloads.answers import failed_requests
 from ..workloads.roles import DNS
 from ..workloads.workloads import KUBEADM, Addon, Cause, applied, changed_at, edited, listing
 from . import corefile
@@ -35,7 +35,7 @@ def _ports(addon: Addon, protocol: str) -> list[ApiObject]:
 def in_corefile(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
     """Yield the lines of the Corefile because of which names or probes get no answer."""
     domain, ports = domain_of(addon.facts), [each["containerPort"] for each in _ports(addon, "UDP")] or [53]
-    outcomes = {each.outcome for each in failed_questions(cluster) if each.function == "dns"}
+    outcomes = {each.outcome for each in failed_requests(cluster) if each.function == "dns"}
     container = addon.pod["containers"][0]
     numbers = {each.get("name"): each["containerPort"] for each in _ports(addon, "TCP")}
     probes = filter(None, (dig(container, name, "httpGet") for name in ("readinessProbe", "livenessProbe")))
@@ -78,7 +78,7 @@ def in_service(addon: Addon, cluster: Cluster) -> Iterator[Cause]:
 
 
 def _asked_in_vain(cluster: Cluster) -> set[str]:
-    return {each.destination for each in failed_questions(cluster) if each.function == "dns"}
+    return {each.destination for each in failed_requests(cluster) if each.function == "dns"}
 
 
 def _asked_cache(facts: AddonFacts, cluster: Cluster) -> NodeCache | None:

@@ -1,4 +1,4 @@
-"""Choose the add-ons and nodes that get the second look, and what is read of them. Pure."""
+"""Choose the add-ons and nodes that get the follow-up read, and what is read of them. Pure."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ..experiments.narrowing import BLOCKS, blocking_steps
 from ..network.failed import doubted_connections
 from ..views.leases import heartbeats
 from ..views.working_apiservers import serving
-from ..workloads.answers import failed_questions
+from ..workloads.answers import failed_requests
 from ..workloads.network_files import is_suspect
 from ..workloads.pods import faltering, pods_of
 from ..workloads.roles import DNS, role_of, workload_of
@@ -26,7 +26,7 @@ __all__ = [
     "Down",
     "detail_paths",
     "down_pods",
-    "failed_functions",
+    "failed_health_tests",
     "list_paths",
     "nodes_to_ask",
     "pod_paths",
@@ -35,7 +35,7 @@ __all__ = [
 ]
 
 SERVICES = "/api/v1/services"
-# Pods of one workload, and nodes with a suspect CNI configuration, that one look reads.
+# Pods of one workload, and nodes with a suspect CNI configuration, that are read at once.
 _PODS, _NODES = 3, 20
 # The most pods of one workload that are listed, and the nodes whose pods stand for those of a larger one.
 _LISTED, _SAMPLE = 50, 10
@@ -68,10 +68,10 @@ def down_pods(cluster: Cluster) -> dict[str, list[Down]]:
 
 
 @once
-def failed_functions(cluster: Cluster) -> frozenset[str]:
-    """Return the functions that a pod has asked for in vain, and pod_address if pods get no sandbox."""
+def failed_health_tests(cluster: Cluster) -> frozenset[str]:
+    """Return the health tests with a failed test request, and pod_address if pods get no sandbox."""
     stuck = {"pod_address" for node in cluster.nodes if node.kubelet is not None and node.kubelet.needs.stuck}
-    return frozenset({each.function for each in failed_questions(cluster)} | stuck)
+    return frozenset({each.function for each in failed_requests(cluster)} | stuck)
 
 
 def reader(cluster: Cluster) -> Node | None:
@@ -80,7 +80,7 @@ def reader(cluster: Cluster) -> Node | None:
 
 
 def nodes_to_ask(cluster: Cluster, findings: Collection[Finding]) -> dict[str, list[str]]:
-    """Map each host that gets the look to the pods whose last words it reads. Empty if nothing fails."""
+    """Map each host that gets the read to the pods whose last words it reads. Empty if nothing fails."""
     master = reader(cluster)
     if master is None or master.controllers is None:
         return {}
@@ -94,19 +94,19 @@ def nodes_to_ask(cluster: Cluster, findings: Collection[Finding]) -> dict[str, l
         asked.setdefault(host, [])
     is_idle = any(role_of(each.name) and not each.ready for each in master.controllers.workloads or ())
     edits = any(each.code in _EDITING for each in findings)
-    has_failures = failed_functions(cluster) or doubted_connections(cluster)
+    has_failures = failed_health_tests(cluster) or doubted_connections(cluster)
     return {master.name: [], **asked} if asked or is_idle or edits or has_failures else {}
 
 
 @once
 def providers(cluster: Cluster) -> dict[str, list[str]]:
-    """Map a few hosts to the add-ons of kube-system whose function fails. Their pods may look ready, or be young."""
+    """Map a few hosts to the add-ons of kube-system whose health test fails. Their pods may look ready, or be young."""
     master = reader(cluster)
-    asking = list(dict.fromkeys(each.host for each in failed_questions(cluster)))[:_PODS]
+    asking = list(dict.fromkeys(each.host for each in failed_requests(cluster)))[:_PODS]
     found: dict[str, list[str]] = {}
     for each in (master.controllers.workloads or ()) if master and master.controllers and asking else ():
         name = f"kube-system/{each.name}"
-        if (role := role_of(name)) and failed_functions(cluster) & set(role.functions):
+        if (role := role_of(name)) and failed_health_tests(cluster) & set(role.health_tests):
             waiting = [n.name for n in cluster.nodes if n.kubelet and name in map(workload_of, pods_of(n).waiting)]
             for host in dict.fromkeys((*asking, *waiting[:_PODS])):
                 found.setdefault(host, []).append(name)
@@ -125,7 +125,7 @@ def detail_paths(cluster: Cluster, facts: AddonFacts) -> list[str]:
     paths = [each.path for pods in down_pods(cluster).values() for each in pods]
     for addon in addons_in(facts):
         paths += [listing(addon.space, "services")] if addon.resource == "deployments" else []
-        has_failed = addon.name in down_pods(cluster) or failed_functions(cluster) & set(addon.role.functions)
+        has_failed = addon.name in down_pods(cluster) or failed_health_tests(cluster) & set(addon.role.health_tests)
         if has_failed or not addon.counts[0]:
             paths += [addon.path, addon.revisions_path, addon.unbound_path, *addon.map_paths]
             paths += [KUBEADM] if addon.role is DNS else []

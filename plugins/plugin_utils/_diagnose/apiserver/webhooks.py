@@ -6,8 +6,8 @@ from ..._inspect.apiserver.webhooks import Webhook
 from ...model import Cluster, Finding, once
 from ..common.failure_rules import cleaned
 from ..common.object_edits import ObjectEdit
-from ..logs.complaints import complaints
 from ..logs.errors import webhook_in
+from ..logs.logged_errors import logged_errors
 from ..views.rbac import reporting_master
 
 __all__ = [
@@ -72,7 +72,7 @@ def failed_calls(cluster: Cluster) -> dict[str, str]:
     stable_for = {each.name: (cluster.now - each.since).total_seconds() for each in hooks(cluster) if each.since}
     has_started = any(not each.untried and not each.not_started for each in cluster.pod_canaries.values())
     has_answered = has_started or any(kind == "webhook_restore" for kind, __ in cluster.attempts)
-    for each in (each for each in complaints(cluster) if each.webhook and not each.pod and not has_answered):
+    for each in (each for each in logged_errors(cluster) if each.webhook and not each.pod and not has_answered):
         if each.age + _WARMING < stable_for.get(each.webhook, float("inf")):
             found.setdefault(each.webhook, each.said)
     return found

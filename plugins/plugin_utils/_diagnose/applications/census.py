@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
 
-from ...model import Cluster, Finding, Judgement
+from ...model import Cluster, Diagnosis, Finding
 from .accounts import Account, accounts
 from .following import cause_of
 from .silence import why_stale
@@ -91,14 +91,14 @@ class Census:
         return f"{names[0]} is down." if names else ""
 
 
-def census(judgement: Judgement, cluster: Cluster) -> Census | None:
+def census(diagnosis: Diagnosis, cluster: Cluster) -> Census | None:
     """Count the workloads. Return None if they were not read: a prediction cannot tell which ones would run."""
     facts = cluster.applications
     if facts is None or cluster.predicted or cluster.asks_next_boot:
         return None
     if why := why_stale(cluster) or facts.unread:
         return Census(unread=why)
-    findings = (*judgement.findings, *judgement.accepted)
+    findings = (*diagnosis.findings, *diagnosis.accepted)
     down = sorted(accounts(cluster).values(), key=_urgency)
     listed = sorted((_unready(one, findings, cluster) for one in down[:_LISTED]), key=lambda row: row.fault == "own")
     finished = sum(not workload.runs for workload in facts.workloads) - len(down)
@@ -112,8 +112,8 @@ def _urgency(account: Account) -> tuple[bool, bool, str]:
 
 def _unready(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Unready:
     workload, cause = account.workload, cause_of(account, findings, cluster)
-    fault: Fault = "cluster" if cause or account.faulty_node else "own" if account.excuse else "unknown"
+    fault: Fault = "cluster" if cause or account.faulty_node else "own" if account.own_fault else "unknown"
     counts = (workload.kind, workload.name, workload.ready, workload.wanted)
     told = (time_of(account.since), fault, cause.id if cause else "", account.error.text)
     reason = state_of(account, cluster) + (f" ({account.lacks_peer})" if account.lacks_peer else "")
-    return Unready(*counts, reason, *told, proof=account.excuse if fault == "own" else "")
+    return Unready(*counts, reason, *told, proof=account.own_fault if fault == "own" else "")

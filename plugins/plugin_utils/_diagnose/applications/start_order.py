@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from ..._inspect.applications.applications import Applications, Pod, Workload
-from .excuses import Failure
+from .outage_blame import Failure
 
 __all__ = ["WAY_OUT", "is_deadlocked", "waiting_for_peer"]
 

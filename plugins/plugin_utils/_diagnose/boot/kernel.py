@@ -95,12 +95,12 @@ def _with_host(node: Node, **facts: Any) -> Node:
 
 def _forwarding(machine: Machine, values: list[_Value]) -> Iterator[Difference]:
     plugins = set(machine.node.kubelet.needs.plugins if machine.node.kubelet else ())
-    is_mended = bool(plugins & _FORWARDING_PLUGINS) or machine.host.runtime_unit == "docker"
+    is_corrected = bool(plugins & _FORWARDING_PLUGINS) or machine.host.runtime_unit == "docker"
 
     def effect(line: _Value) -> Effect:
-        return "fails" if not is_mended else "risk" if machine.boot.is_newer(line.row.path) else "survived"
+        return "fails" if not is_corrected else "risk" if machine.boot.is_newer(line.row.path) else "survived"
 
-    until = ", until the network plugin turns it on" * is_mended
+    until = ", until the network plugin turns it on" * is_corrected
     line = _last(values, *_FORWARD)
     if line and line.value == "0":
         summary = f"{line.row.place} turns IPv4 forwarding off{until}"
@@ -108,7 +108,7 @@ def _forwarding(machine: Machine, values: list[_Value]) -> Iterator[Difference]:
         yield Difference(
             "host.ip_forward_off", summary, effect(line), corrections, derive=partial(_with_host, ip_forward=False)
         )
-    elif line or (is_mended and machine.host.ip_forward is not None):
+    elif line or (is_corrected and machine.host.ip_forward is not None):
         yield Difference("host.ip_forward_off", derive=partial(_with_host, ip_forward=True))
     elif machine.host.ip_forward and not machine.boot.is_container:
         summary = "IPv4 forwarding is on, but in no file"

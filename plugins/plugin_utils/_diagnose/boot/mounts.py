@@ -201,13 +201,13 @@ def _why_not_mounted(machine: Machine, line: FstabLine, now: Mount | None) -> st
             return f"{line.source} has {source.fstype}, not {line.fstype}"
     if not machine.boot.is_newer(FSTAB):
         return ""
-    if "unsupported source tag" in _complaints(machine, line):
+    if "unsupported source tag" in _logged_errors(machine, line):
         return f"findmnt does not know the tag of {line.source}"
     wrong = (name for name in _unknown_options(line, now) if _for_option(line, name))
     return next((f"{line.fstype} has no option {name}" for name in wrong), "")
 
 
-def _complaints(machine: Machine, line: FstabLine) -> list[str]:
+def _logged_errors(machine: Machine, line: FstabLine) -> list[str]:
     """Return what findmnt --verify says about the mount point of the line."""
     said = (row.text.partition(" ") for row in machine.boot.rows("findmnt") if not row.number)
     return [text for point, __, text in said if (point.rstrip("/") or "/") == line.point]
@@ -234,7 +234,7 @@ def _doubt(machine: Machine, line: FstabLine, now: Mount | None) -> str:
     if not machine.boot.is_newer(FSTAB):
         return ""
     # What is mounted now has a source and a type that work.
-    said = [text for text in _complaints(machine, line) if now is None or "more than once" in text]
+    said = [text for text in _logged_errors(machine, line) if now is None or "more than once" in text]
     if said and not REMOTE.fullmatch(line.fstype):
         return f"findmnt --verify says: {said[0]}"
     if unknown := _unknown_options(line, now):

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-from ...model import Judgement
+from ...model import Diagnosis
 
-__all__ = ["Answer", "Outlook", "QuorumAnswer", "Reason", "RebootJudgement", "State"]
+__all__ = ["Answer", "Outlook", "QuorumAnswer", "Reason", "RebootDiagnosis", "State"]
 
 State = Literal["would_not_come_back", "could_not_tell", "at_risk", "would_come_back"]
 _WORST_FIRST: tuple[State, ...] = ("would_not_come_back", "could_not_tell", "at_risk", "would_come_back")
@@ -87,7 +87,7 @@ class Outlook:
 
 
 @dataclass(frozen=True, kw_only=True)
-class RebootJudgement(Judgement):
-    """A judgement of the next boot, with the answers that follow from it."""
+class RebootDiagnosis(Diagnosis):
+    """A diagnosis of the next boot, with the answers that follow from it."""
 
     outlook: Outlook

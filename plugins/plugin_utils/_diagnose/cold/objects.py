@@ -94,7 +94,7 @@ def is_address(host: str) -> bool:
 class Objects:
     """Answers questions from what was read, and notes the paths and names that it lacked for them.
 
-    So the look needs no list of its own: it asks all questions, and reads until nothing is lacking.
+    So the read needs no list of its own: it asks all questions, and reads until nothing is lacking.
     """
 
     def __init__(self, cluster: Cluster, facts: ColdFacts) -> None:

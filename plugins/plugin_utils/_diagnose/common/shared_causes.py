@@ -17,7 +17,7 @@ CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime
 SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
 CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
 MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
-# What makes a node NotReady. The node still looks Ready until its lease has run out, but its functions fail already.
+# What makes a node NotReady. The node still looks Ready until its lease has run out, but its health tests fail already.
 NODE_NOT_READY = (
     "kubelet.node_reset",
     "pki.ca_differs",

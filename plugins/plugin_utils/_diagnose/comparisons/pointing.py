@@ -6,7 +6,7 @@ import re
 
 from ...model import Cluster, once
 from ..edits.components import COMPONENTS, control_plane_facts
-from ..host.symptoms import Complaint, symptoms_of
+from ..host.symptoms import ErrorLine, symptoms_of
 
 __all__ = ["errors_on", "names"]
 
@@ -14,13 +14,13 @@ _ERROR = re.compile(r"(?i)error|fail|denied|cannot|unable|no such file|\bE\d{4} 
 
 
 @once
-def errors_on(cluster: Cluster, host: str) -> tuple[Complaint, ...]:
+def errors_on(cluster: Cluster, host: str) -> tuple[ErrorLine, ...]:
     """Return the errors of what fails on the host, and those at the end of the control plane's logs."""
     node = cluster.node(host)
     logs = {name: facts.log_tail for name in COMPONENTS if (facts := control_plane_facts(node, name))}
     lines = (
-        *(Complaint(name, line) for name, tail in logs.items() for line in tail),
-        *symptoms_of(cluster, node).complaints,
+        *(ErrorLine(name, line) for name, tail in logs.items() for line in tail),
+        *symptoms_of(cluster, node).error_lines,
     )
     return tuple(line for line in lines if _ERROR.search(line.text))
 

@@ -61,7 +61,7 @@ class Reference:
 
 @dataclass(frozen=True)
 class Changes:
-    """All that is known about the past of one component on one node. Empty if the node had no second look."""
+    """All that is known about the past of one component on one node. Empty if the node had no follow-up read."""
 
     # the manifest or unit comes first
     files: tuple[ConfigFile, ...] = ()

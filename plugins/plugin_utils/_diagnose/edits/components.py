@@ -59,7 +59,7 @@ class FailedComponent:
     ending: Ending
     # the log lines that the component's own section has read anyway, the newest last
     log: tuple[str, ...] = ()
-    # the manifest or configuration, if the first look has the text
+    # the manifest or configuration, if the inspection has the text
     file: ConfigFile | None = None
     # nothing tries to start the component, so its last log lines may be of any age
     is_stopped: bool = False

@@ -1,4 +1,4 @@
-"""Choose the nodes that get the second look, and the peers with which their configuration is compared. Pure."""
+"""Choose the nodes that get the follow-up read, and the peers with which their configuration is compared. Pure."""
 
 from __future__ import annotations
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ...model import Cluster, Node
-from ..logs.complaints import API, logged
 from ..logs.errors import Undecryptable
+from ..logs.logged_errors import API, logged
 from .encryption import encryption_of
 
 __all__ = ["needs_proof", "undecrypted", "with_undecrypted"]

@@ -13,8 +13,8 @@ from ..applications.accounts import Account, accounts
 from ..applications.silence import host_of
 from ..common.failure_rules import search
 from ..controllers.controllers import COMPONENTS
-from ..logs.complaints import API, complaint_behind, logged
 from ..logs.errors import Unknown, Unreachable, read_error
+from ..logs.logged_errors import API, error_behind, logged
 from ..views.leases import names_of
 from ..views.working_apiservers import serving
 from .subjects import creation, lease_update, status_update
@@ -81,8 +81,8 @@ def for_symptom(symptom: Finding, cluster: Cluster) -> Iterator[Split]:
         yield from (Split("endpoints", f"{url.hostname}:{url.port or _PORTS[url.scheme]}", host) for url in urls)
     elif account := accounts(cluster).get(symptom.object):
         yield from _for_application(account, cluster)
-    if complaint := complaint_behind(symptom, cluster):
-        yield from _for_server(complaint.line, complaint.host, cluster)
+    if logged_error := error_behind(symptom, cluster):
+        yield from _for_server(logged_error.line, logged_error.host, cluster)
 
 
 def _for_application(account: Account, cluster: Cluster) -> Iterator[Split]:
@@ -129,11 +129,11 @@ def for_services(cluster: Cluster) -> tuple[Split, ...]:
     """Return an experiment for each Service that has failed a pod, if only once. A cut-off pod shows nothing."""
     found: dict[str, Split] = {}
     for host, asked in cluster.asked.items():
-        if any(question.function == "pod_to_pod" and question.has_failed for question in asked.questions):
+        if any(request.function == "pod_to_pod" and request.has_failed for request in asked.questions):
             continue
-        for question in asked.questions:
-            is_failure = question.was_missed or (question.has_failed and not question.policy)
-            if is_failure and question.destination in (cluster.services.api, *cluster.services.dns):
-                subject = f"{question.destination}:{question.port}"
-                found.setdefault(subject, Split("endpoints", subject, host, pid=question.pid, dns_name=question.name))
+        for request in asked.questions:
+            is_failure = request.was_missed or (request.has_failed and not request.policy)
+            if is_failure and request.destination in (cluster.services.api, *cluster.services.dns):
+                subject = f"{request.destination}:{request.port}"
+                found.setdefault(subject, Split("endpoints", subject, host, pid=request.pid, dns_name=request.name))
     return tuple(found.values())

@@ -1,11 +1,11 @@
-"""Write the arguments of further_questions.sh, and read its answers. Pure."""
+"""Write the arguments of further_requests.sh, and read its answers. Pure."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
-from ..._inspect.health_tests.further import Forwarder, Further, PortTrial, Sizing
+from ..._inspect.health_tests.further import Forwarder, Further, PortAttempt, Sizing
 from ..._inspect.health_tests.offered import DnsPod
 from .policies.matching import CLOSED
 from .ring import Due
@@ -21,7 +21,7 @@ class Errand:
     """All that one node is to ask."""
 
     due: Sequence[Due] = ()
-    ports: Sequence[PortTrial] = ()
+    ports: Sequence[PortAttempt] = ()
     dns_pods: Sequence[DnsPod] = ()
     # Each port is tried several times, and gets more time.
     is_patient: bool = False
@@ -32,17 +32,17 @@ class Errand:
 
     @property
     def args(self) -> dict[str, object]:
-        """Return the arguments of pod_questions.sh and further_questions.sh."""
+        """Return the arguments of pod_requests.sh and further_requests.sh."""
         return {
-            "questions": [each.line(n) for n, each in enumerate(self.due)],
-            "sized": [f"{n} {CLOSED}" for n, each in enumerate(self.due) if each.function == "pod_to_pod"],
+            "requests": [each.line(n) for n, each in enumerate(self.due)],
+            "sized": [f"{n} {CLOSED}" for n, each in enumerate(self.due) if each.health_test == "pod_to_pod"],
             "ports": [f"{each.address} {each.to.port}" for each in self.ports],
             "patient": "yes" if self.is_patient else "",
             "dns_pods": [each.uid for each in self.dns_pods],
         }
 
     def answers(self, host: str, lines: Iterable[str]) -> Further:
-        """Parse the output of further_questions.sh. What was not understood was not tested."""
+        """Parse the output of further_requests.sh. What was not understood was not tested."""
         rows = [line.split() for line in lines]
         numbers = [[*map(int, row[1:])] for row in rows if row[:1] == ["sized"] and "".join(row[1:]).isdecimal()]
         said = {tuple(row[1:]) for row in rows if row[:1] == ["port"]}

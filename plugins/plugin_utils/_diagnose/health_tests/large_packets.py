@@ -45,7 +45,7 @@ def _proofs(cluster: Cluster) -> Iterator[Proof]:
 
 
 def _sizings(cluster: Cluster) -> Iterator[Sizing]:
-    return (each for asked in cluster.asked.values() for each in asked.further.sizes)
+    return (each for results in cluster.asked.values() for each in results.further.sizes)
 
 
 def _needed(cluster: Cluster, sizing: Sizing) -> int:

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from ..._inspect.health_tests.further import NodePort, PortTrial
+from ..._inspect.health_tests.further import NodePort, PortAttempt
 from ..._inspect.health_tests.listing import Listing, Place, RunningPod
-from ..._inspect.health_tests.questions import Asked
+from ..._inspect.health_tests.pod_requests import RequestResults
 from ..._inspect.packets.ip_text import is_within
 from ...model import Cluster, once
 from ..common.enumerations import briefly
@@ -25,8 +25,8 @@ __all__ = [
     "closed_ports",
     "differing",
     "open_on",
+    "port_attempts",
     "port_proofs",
-    "port_trials",
     "unreached",
     "weighed",
 ]
@@ -38,7 +38,7 @@ _OF_MYSQL = 3306  # MySQL blocks a host after many such connections
 _OUTCOMES = {"timeout": "no answer", "unreachable": "no route to host"}
 
 
-def port_trials(ports: Iterable[NodePort], places: Mapping[str, Place]) -> list[PortTrial]:
+def port_attempts(ports: Iterable[NodePort], places: Mapping[str, Place]) -> list[PortAttempt]:
     """Return the connections to try: each node is asked by the one before it."""
     ring = [host for host, place in places.items() if place.address]
     homes = {port: [host for host in ring if _backends(port, places[host])] for port in ports}
@@ -48,7 +48,7 @@ def port_trials(ports: Iterable[NodePort], places: Mapping[str, Place]) -> list[
     for port in ranked:
         firsts.setdefault(port.service, port)
     return [
-        PortTrial(ring[at - 1], host, places[host].address, port)
+        PortAttempt(ring[at - 1], host, places[host].address, port)
         for port in list(firsts.values())[: _TRIED if len(ring) > 1 else 0]
         for at, host in enumerate(ring)
         if host in homes[port] or not port.is_local
@@ -61,81 +61,89 @@ def _backends(port: NodePort, place: Place) -> list[RunningPod]:
     return [pod for pod in own if set(port.selector) <= pod.labels.items() and len(set(pod.ready.split("/"))) == 1]
 
 
-def open_on(port: NodePort, trials: Iterable[PortTrial]) -> list[str]:
+def open_on(port: NodePort, attempts: Iterable[PortAttempt]) -> list[str]:
     """Return the nodes on which the port has answered."""
-    return [each.to_host for each in trials if each.to == port and each.outcome == "answered"]
+    return [each.to_host for each in attempts if each.to == port and each.outcome == "answered"]
 
 
-def differing(trials: Collection[PortTrial], cluster: Cluster) -> list[PortTrial]:
+def differing(attempts: Collection[PortAttempt], cluster: Cluster) -> list[PortAttempt]:
     """Return the failures of ports that answer elsewhere."""
 
-    def is_unlike(trial: PortTrial) -> bool:
-        others = open_on(trial.to, trials)
-        if trial.outcome == "reset":  # no firewall; but where only the node's own pods serve, one may not listen
-            return bool(others) and not trial.to.is_local
+    def is_unlike(attempt: PortAttempt) -> bool:
+        others = open_on(attempt.to, attempts)
+        if attempt.outcome == "reset":  # no firewall; but where only the node's own pods serve, one may not listen
+            return bool(others) and not attempt.to.is_local
         # kubeadm's list of ports opens the NodePorts only on workers.
-        return any(cluster.node(host).is_master or not cluster.node(trial.to_host).is_master for host in others)
+        return any(cluster.node(host).is_master or not cluster.node(attempt.to_host).is_master for host in others)
 
-    return [each for each in trials if each.outcome != "answered" and is_unlike(each)]
+    return [each for each in attempts if each.outcome != "answered" and is_unlike(each)]
 
 
-def are_in_doubt(asked: Collection[Asked], cluster: Cluster) -> bool:
+def are_in_doubt(results: Collection[RequestResults], cluster: Cluster) -> bool:
     """Tell whether a port that answers elsewhere has failed, although pods reach pods and Services."""
-    answers = (each for one in asked for each in answers_to(one.questions) if each.proof.function != "dns")
-    trials = [each for one in asked for each in one.further.ports]
-    return all(each.proof.state != "fails" for each in answers) and bool(differing(trials, cluster))
+    answers = (each for one in results for each in answers_to(one.questions) if each.proof.health_test != "dns")
+    attempts = [each for one in results for each in one.further.ports]
+    return all(each.proof.state != "fails" for each in answers) and bool(differing(attempts, cluster))
 
 
-def weighed(trial: PortTrial, later: Listing, networks: Collection[str], policies: Policies) -> PortTrial:
+def weighed(attempt: PortAttempt, later: Listing, networks: Collection[str], policies: Policies) -> PortAttempt:
     """Confirm a failure that has come again, and add what may make it wanted. networks: nodePortAddresses."""
-    pods = [pod for place in later.places.values() for pod in _backends(trial.to, place)]
-    there = later.places.get(trial.to_host)
-    excuse = ""
-    if there is None or not there.status.startswith("Ready") or (trial.to.is_local and not _backends(trial.to, there)):
-        excuse = "the node, or its pod of the Service, is no longer ready"
-    elif networks and not is_within(trial.address, *networks):
-        excuse = f"nodePortAddresses of kube-proxy leaves out {trial.address}"
-    elif trial.outcome != "reset" and later.policies_unread:
-        excuse = f"the network policies could not be read: {later.policies_unread}"
-    policy = policies.forbidding_nodes(trial.to, pods) if trial.outcome != "reset" else ""
-    return replace(trial, policy=policy, excuse=excuse, is_confirmed=True)
+    pods = [pod for place in later.places.values() for pod in _backends(attempt.to, place)]
+    there = later.places.get(attempt.to_host)
+    why_unproven = ""
+    if (
+        there is None
+        or not there.status.startswith("Ready")
+        or (attempt.to.is_local and not _backends(attempt.to, there))
+    ):
+        why_unproven = "the node, or its pod of the Service, is no longer ready"
+    elif networks and not is_within(attempt.address, *networks):
+        why_unproven = f"nodePortAddresses of kube-proxy leaves out {attempt.address}"
+    elif attempt.outcome != "reset" and later.policies_unread:
+        why_unproven = f"the network policies could not be read: {later.policies_unread}"
+    policy = policies.forbidding_nodes(attempt.to, pods) if attempt.outcome != "reset" else ""
+    return replace(attempt, policy=policy, excuse=why_unproven, is_confirmed=True)
 
 
-def unreached(trial: PortTrial) -> str:
+def unreached(attempt: PortAttempt) -> str:
     """Say which connection fails, and how."""
-    what = f"the NodePort {trial.to.port} of the Service {trial.to.service} on {trial.to_host}"
-    return f"{trial.host} cannot reach {what}: {_OUTCOMES.get(trial.outcome, 'connection refused')}"
+    what = f"the NodePort {attempt.to.port} of the Service {attempt.to.service} on {attempt.to_host}"
+    return f"{attempt.host} cannot reach {what}: {_OUTCOMES.get(attempt.outcome, 'connection refused')}"
 
 
-def _trials(cluster: Cluster) -> list[PortTrial]:
-    return [each for asked in cluster.asked.values() for each in asked.further.ports]
+def _attempts(cluster: Cluster) -> list[PortAttempt]:
+    return [each for results in cluster.asked.values() for each in results.further.ports]
 
 
 @once
-def closed_ports(cluster: Cluster) -> tuple[PortTrial, ...]:
-    """Return the failures that nothing excuses."""
-    return tuple(each for each in _trials(cluster) if each.is_confirmed and not each.excuse and not each.policy)
+def closed_ports(cluster: Cluster) -> tuple[PortAttempt, ...]:
+    """Return the failures that no policy or setting explains."""
+    return tuple(each for each in _attempts(cluster) if each.is_confirmed and not each.excuse and not each.policy)
 
 
 @once
 def port_proofs(cluster: Cluster) -> tuple[Proof, ...]:
-    """Return what the trials prove of each node that was tried."""
+    """Return what the attempts prove of each node that was tried."""
     return tuple(_proofs(cluster))
 
 
 def _proofs(cluster: Cluster) -> Iterator[Proof]:
-    trials = _trials(cluster)
-    working = {each.to_host for each in trials if each.outcome == "answered"}
-    for each in trials:
+    attempts = _attempts(cluster)
+    working = {each.to_host for each in attempts if each.outcome == "answered"}
+    for each in attempts:
         if each.outcome == "answered":
             yield Proof(NODE_PORT, each.to_host, "works", f"port {each.to.port} of {each.to.service} answered")
         elif each in closed_ports(cluster):
             yield Proof(NODE_PORT, each.to_host, "fails", unreached(each))
         elif not working:
-            hosts = briefly([other.to_host for other in trials if other.to == each.to])
+            hosts = briefly([other.to_host for other in attempts if other.to == each.to])
             closed = f"port {each.to.port} of {each.to.service} is closed on {hosts}"
             yield Proof(NODE_PORT, "", "not_tested", f"{closed}; the site may close it, or no pod may serve it")
         elif each.to_host not in working:
             yield Proof(
-                NODE_PORT, each.to_host, "not_tested", each.excuse or unreached(each), is_excused=bool(each.policy)
+                NODE_PORT,
+                each.to_host,
+                "not_tested",
+                each.excuse or unreached(each),
+                may_be_forbidden=bool(each.policy),
             )

@@ -1,4 +1,4 @@
-"""Choose other pods for the questions that have proven nothing: pods that no network policy keeps from an answer."""
+"""Choose other pods for the requests that have proven nothing: pods that no network policy keeps from an answer."""
 
 from __future__ import annotations
 
@@ -6,25 +6,25 @@ from collections.abc import Collection, Iterable, Iterator
 from itertools import islice
 
 from ..._inspect.health_tests.listing import Listing, Place, RunningPod
-from ..._inspect.health_tests.questions import Question
+from ..._inspect.health_tests.pod_requests import PodRequest
 from ...model import Node
 from ..workloads.answers import ASKED, Answers, answers_to
 from .policies.matching import CLOSED, Way
 from .policies.verdict import Policies
-from .ring import Due, may_ask, name_question, preferred, serving
+from .ring import Due, may_ask, name_request, preferred, serving
 
-__all__ = ["other_questions"]
+__all__ = ["other_requests"]
 
-_ASKING = 2  # further questions for one function: the second confirms a failure
+_ASKING = 2  # further requests for one health test: the second confirms a failure
 _COMPARED = 12  # workloads at either end whose policies are evaluated
 
 _Target = tuple[str, RunningPod, int]  # the host, the pod and the port
 
 
-def other_questions(
-    node: Node, first: Collection[Due], kept: Collection[Question], later: Listing, policies: Policies
+def other_requests(
+    node: Node, first: Collection[Due], kept: Collection[PodRequest], later: Listing, policies: Policies
 ) -> list[Due]:
-    """Return further questions for the node. `first` were due there, and `kept` is what has come of them.
+    """Return further requests for the node. `first` were due there, and `kept` is what has come of them.
 
     A failure that the policies allow is also tried from pods that no policy selects: a plugin may read a rule
     differently.
@@ -33,48 +33,48 @@ def other_questions(
     if node.name not in places:
         return []
     choice, found = _Choice(node, first, later, policies), []
-    for function in (name for name in ASKED if any(each.function == name for each in first)):
-        answers = [each for each in answers_to(kept) if each.proof.function == function]
+    for health_test in (name for name in ASKED if any(each.health_test == name for each in first)):
+        answers = [each for each in answers_to(kept) if each.proof.health_test == health_test]
         if not answers:
-            found += choice.allowed(function, places[node.name].all_pods)
+            found += choice.allowed(health_test, places[node.name].all_pods)
         for each in answers:
             canary = places[node.name].canary
             pods = (canary,) if canary and each.proof.part == "new" else places[node.name].pods
             if each.proof.state == "not_tested":
-                found += choice.allowed(function, pods)
+                found += choice.allowed(health_test, pods)
             elif each.proof.state == "fails":
                 found += choice.unselected(each, pods)
     return list({each.line(0): each for each in found}.values())
 
 
 class _Choice:
-    """The questions that one node has not asked yet."""
+    """The requests that one node has not sent yet."""
 
     def __init__(self, node: Node, first: Collection[Due], later: Listing, policies: Policies) -> None:
         self.node, self.later, self.policies = node, later, policies
         self.places: dict[str, Place] = serving(later)
-        self.asked = {(each.pod.uid, each.function, each.destination_pod, each.word) for each in first}
+        self.asked = {(each.pod.uid, each.health_test, each.destination_pod, each.word) for each in first}
         self.next = next((each.destination_host for each in first if each.destination_host), "")
 
-    def allowed(self, function: str, pods: Iterable[RunningPod]) -> list[Due]:
-        """Return questions that no policy may deny. If possible, they go to the next node."""
+    def allowed(self, health_test: str, pods: Iterable[RunningPod]) -> list[Due]:
+        """Return requests that no policy may deny. If possible, they go to the next node."""
         hosts = sorted(self.places.keys() - {self.node.name}, key=lambda host: (host != self.next, host))
-        targets = list(self._targets(hosts)) if function == "pod_to_pod" else []
-        return list(islice(self._questions(function, self._ranked(pods, "egress"), targets), _ASKING))
+        targets = list(self._targets(hosts)) if health_test == "pod_to_pod" else []
+        return list(islice(self._requests(health_test, self._ranked(pods, "egress"), targets), _ASKING))
 
     def unselected(self, failed: Answers, pods: Iterable[RunningPod]) -> list[Due]:
-        """Return the failed question for pods that no policy selects, unless such pods have failed already."""
+        """Return the failed request for pods that no policy selects, unless such pods have failed already."""
         known = {pod.name: pod for place in self.places.values() for pod in place.all_pods}
 
         def is_free(name: str, way: Way) -> bool:
             return name not in known or not self.policies.selects(known[name], way)
 
-        if any(is_free(each.pod, "egress") and is_free(each.destination_pod, "ingress") for each in failed.questions):
+        if any(is_free(each.pod, "egress") and is_free(each.destination_pod, "ingress") for each in failed.requests):
             return []
-        hosts = sorted({each.destination_host for each in failed.questions} & self.places.keys())
+        hosts = sorted({each.destination_host for each in failed.requests} & self.places.keys())
         targets = [each for each in self._targets(hosts) if is_free(each[1].name, "ingress")]
         free = [pod for pod in self._ranked(pods, "egress") if is_free(pod.name, "egress")]
-        return list(islice(self._questions(failed.proof.function, free, targets), _ASKING))
+        return list(islice(self._requests(failed.proof.health_test, free, targets), _ASKING))
 
     def _ranked(self, pods: Iterable[RunningPod], way: Way) -> list[RunningPod]:
         """Return the pods that no policy selects before the others, and the first pod of a workload before the rest."""
@@ -93,31 +93,33 @@ class _Choice:
         serving_names = {pod.name for pod in self.later.surroundings.dns_pods}
         yield from ((host, pod, 53) for host in hosts for pod in self.places[host].pods if pod.name in serving_names)
 
-    def _questions(self, function: str, pods: list[RunningPod], targets: list[_Target]) -> Iterator[Due]:
-        """Yield one new question that no policy may deny for each pod that has one."""
-        for pod in [each for each in pods if may_ask(each, function)][:_COMPARED]:
-            possible = self._possible(function, pod, targets)
+    def _requests(self, health_test: str, pods: list[RunningPod], targets: list[_Target]) -> Iterator[Due]:
+        """Yield one new request that no policy may deny for each pod that has one."""
+        for pod in [each for each in pods if may_ask(each, health_test)][:_COMPARED]:
+            possible = self._possible(health_test, pod, targets)
             new = (
                 each
                 for each in possible
-                if (pod.uid, function, each[0].destination_pod, each[0].word) not in self.asked
+                if (pod.uid, health_test, each[0].destination_pod, each[0].word) not in self.asked
             )
             yield from islice((due for due, target in new if not self._is_forbidden(due, target)), 1)
 
-    def _possible(self, function: str, pod: RunningPod, targets: list[_Target]) -> list[tuple[Due, RunningPod | None]]:
-        if function == "dns":
-            return [(name_question(self.node, self.places[self.node.name], pod, 1), None)]
-        if function == "service":
-            return [(Due(1, pod, function, self.later.services.api, "443"), None)]
+    def _possible(
+        self, health_test: str, pod: RunningPod, targets: list[_Target]
+    ) -> list[tuple[Due, RunningPod | None]]:
+        if health_test == "dns":
+            return [(name_request(self.node, self.places[self.node.name], pod, 1), None)]
+        if health_test == "service":
+            return [(Due(1, pod, health_test, self.later.services.api, "443"), None)]
         direct = [each for each in targets if each[2] == CLOSED or not self.policies.has_proxy(pod)]
-        return [(Due(1, pod, function, to.address, str(port), host, to.name), to) for host, to, port in direct]
+        return [(Due(1, pod, health_test, to.address, str(port), host, to.name), to) for host, to, port in direct]
 
     def _is_forbidden(self, due: Due, target: RunningPod | None) -> bool:
-        """Tell whether a policy would excuse a timeout. A pod's own name servers are taken to be those of new pods."""
+        """Tell whether a policy would explain a timeout. A pod's own name servers are taken to be those of new pods."""
         addresses, port, protocol, name = [due.destination], due.word, "tcp", ""
-        if due.function == "dns":
+        if due.health_test == "dns":
             servers = self.node.kubelet.cluster_dns if self.node.kubelet else ()
             addresses, port, protocol, name = list(servers or self.later.services.dns), "53", "udp", due.word
-        start = (due.function, self.node.name, due.pod.name, 0, due.pod.address)
-        trials = (Question(*start, address, int(port), protocol, "timeout", name=name) for address in addresses)
-        return all(self.policies.forbidding(each, due.pod, target) for each in trials)
+        start = (due.health_test, self.node.name, due.pod.name, 0, due.pod.address)
+        attempts = (PodRequest(*start, address, int(port), protocol, "timeout", name=name) for address in addresses)
+        return all(self.policies.forbidding(each, due.pod, target) for each in attempts)

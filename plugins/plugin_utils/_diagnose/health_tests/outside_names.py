@@ -26,8 +26,8 @@ class Zone(NamedTuple):
 
 def zones_on(cluster: Cluster, host: str) -> list[Zone]:
     """Judge each zone that a pod of DNS on this host forwards."""
-    asked = cluster.asked[host].further.forwarders if host in cluster.asked else ()
-    return [_judged(cluster, host, same) for same in grouped(((f.pod, f.zone), f) for f in asked).values()]
+    results = cluster.asked[host].further.forwarders if host in cluster.asked else ()
+    return [_judged(cluster, host, same) for same in grouped(((f.pod, f.zone), f) for f in results).values()]
 
 
 def name_proofs(cluster: Cluster) -> Iterator[Proof]:

@@ -1,4 +1,4 @@
-"""Choose the nodes and pods that ask, and their questions. Each node asks only the next one. Pure."""
+"""Choose the nodes and pods that ask, and their requests. Each node asks only the next one. Pure."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import get_args
 
 from ..._inspect.health_tests.listing import Listing, Place, RunningPod
-from ..._inspect.health_tests.questions import Question, Reply, Services
+from ..._inspect.health_tests.pod_requests import PodRequest, Reply, Services
 from ...model import Cluster, Node
 from ..common.grouping import grouped
 from ..workloads.addons import deleted, without_workload
@@ -22,9 +22,9 @@ __all__ = [
     "confirmed",
     "lacking",
     "may_ask",
-    "name_question",
+    "name_request",
     "preferred",
-    "questions_for",
+    "requests_for",
     "rings",
     "sample",
     "serving",
@@ -41,19 +41,19 @@ _REPLIES: dict[str, Reply] = {each: each for each in get_args(Reply)}
 
 @dataclass(frozen=True)
 class Due:
-    """A question that is yet to be asked. pod_questions.sh explains the fields."""
+    """A test request that is yet to be sent. pod_requests.sh explains the fields."""
 
     turn: int
     pod: RunningPod
-    function: str
+    health_test: str
     destination: str
     word: str
     destination_host: str = ""
     destination_pod: str = ""
 
     def line(self, number: int) -> str:
-        """Return the question as the script reads it."""
-        return f"{number} {self.turn} {self.pod.uid} {self.function} {self.destination} {self.word}"
+        """Return the request as the script reads it."""
+        return f"{number} {self.turn} {self.pod.uid} {self.health_test} {self.destination} {self.word}"
 
 
 def sample(hosts: Sequence[str], wanted: Collection[str], more: int) -> list[str]:
@@ -83,24 +83,24 @@ def serving(listing: Listing) -> dict[str, Place]:
     return {host: place for host, place in listing.places.items() if place.status == "Ready" or place.canary}
 
 
-def questions_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
-    """Map each node that has a pod to ask from to its questions."""
+def requests_for(cluster: Cluster, listing: Listing) -> dict[str, list[Due]]:
+    """Map each node that has a pod to ask from to its requests."""
     places = {host: replace(place, pods=_two(place.pods)) for host, place in serving(listing).items()}
     ring = [host for host, place in places.items() if place.all_pods]
     skipped = {*lacking(cluster, listing.services), *(["pod_to_pod"] if len(ring) < 2 else [])}
     return {
         host: [
             each
-            for each in _questions(cluster.node(host), places[host], listing.services, other, places[other])
-            if each.function not in skipped and may_ask(each.pod, each.function)
+            for each in _requests(cluster.node(host), places[host], listing.services, other, places[other])
+            if each.health_test not in skipped and may_ask(each.pod, each.health_test)
         ]
         for host, other in zip(ring, (*ring[1:], *ring[:1]), strict=True)
     }
 
 
-def may_ask(pod: RunningPod, function: str) -> bool:
+def may_ask(pod: RunningPod, health_test: str) -> bool:
     """Tell whether the pod's answer would mean anything."""
-    return function == "dns" or _OF_A_MESH.isdisjoint(pod.labels)
+    return health_test == "dns" or _OF_A_MESH.isdisjoint(pod.labels)
 
 
 def preferred(pods: Iterable[RunningPod]) -> list[RunningPod]:
@@ -118,8 +118,8 @@ def _two(pods: Iterable[RunningPod]) -> tuple[RunningPod, ...]:
     return (*usable[:1], *others[:1])
 
 
-def _questions(node: Node, here: Place, services: Services, other: str, there: Place) -> Iterator[Due]:
-    """Yield the questions of one node. The second pod at either end only confirms a failure."""
+def _requests(node: Node, here: Place, services: Services, other: str, there: Place) -> Iterator[Due]:
+    """Yield the requests of one node. The second pod at either end only confirms a failure."""
     for pod in here.all_pods:
         is_new = pod is here.canary
         turn = 2 if pod in here.pods[1:] else 1
@@ -131,11 +131,11 @@ def _questions(node: Node, here: Place, services: Services, other: str, there: P
         # With IPVS, Services pass the node's firewall, which may allow single ports.
         if services.api and node.kubelet is not None and node.kubelet.has_ipvs:
             yield from (Due(turn, pod, "service", address, "53") for address in services.dns[:1])
-        yield name_question(node, here, pod, turn)
+        yield name_request(node, here, pod, turn)
 
 
-def name_question(node: Node, here: Place, pod: RunningPod, turn: int) -> Due:
-    """Return a pod's question to DNS. Without a canary, a running pod also asks the servers of a new pod."""
+def name_request(node: Node, here: Place, pod: RunningPod, turn: int) -> Due:
+    """Return a pod's request to DNS. Without a canary, a running pod also asks the servers of a new pod."""
     name = f"kubernetes.default.svc.{(node.kubelet and node.kubelet.cluster_domain) or 'cluster.local'}"
     servers = "-" if here.canary else ",".join(_new_servers(node)) or "-"
     return Due(turn, pod, "dns", "own" if pod is here.canary else servers, name)
@@ -150,31 +150,31 @@ def _new_servers(node: Node) -> tuple[str, ...]:
     return () if kubelet.config is not None and kubelet.config.mtime > started + 2 else kubelet.cluster_dns[:3]
 
 
-def answered(host: str, due: Sequence[Due], lines: Iterable[str]) -> tuple[Question, ...]:
-    """Parse the output of pod_questions.sh. One good answer is enough; a failure needs the second turn."""
-    found: dict[tuple[str, ...], list[Question]] = {}
-    asked = {str(number): each for number, each in enumerate(due)}
+def answered(host: str, due: Sequence[Due], lines: Iterable[str]) -> tuple[PodRequest, ...]:
+    """Parse the output of pod_requests.sh. One good answer is enough; a failure needs the second turn."""
+    found: dict[tuple[str, ...], list[PodRequest]] = {}
+    results = {str(number): each for number, each in enumerate(due)}
     for row in map(str.split, lines):
-        if len(row) > 6 and row[0] == "asked" and row[1] in asked and row[2].isdecimal() and row[6] in _REPLIES:
-            found.setdefault((row[1], *row[3:5]), []).append(_question(host, asked[row[1]], row))
+        if len(row) > 6 and row[0] == "asked" and row[1] in results and row[2].isdecimal() and row[6] in _REPLIES:
+            found.setdefault((row[1], *row[3:5]), []).append(_request(host, results[row[1]], row))
     return tuple(
         _best(tries)
         for key, tries in sorted(found.items(), key=lambda item: (int(item[0][0]), item[0]))
-        if not tries[0].has_failed or len(tries) + asked[key[0]].turn > 2
+        if not tries[0].has_failed or len(tries) + results[key[0]].turn > 2
     )
 
 
-def _best(tries: Sequence[Question]) -> Question:
-    best = min(tries, key=lambda question: (question.has_failed, question.outcome == "timeout"))
-    return replace(best, was_missed=not best.has_failed and any(question.has_failed for question in tries))
+def _best(tries: Sequence[PodRequest]) -> PodRequest:
+    best = min(tries, key=lambda request: (request.has_failed, request.outcome == "timeout"))
+    return replace(best, was_missed=not best.has_failed and any(request.has_failed for request in tries))
 
 
-def _question(host: str, due: Due, row: list[str]) -> Question:
+def _request(host: str, due: Due, row: list[str]) -> PodRequest:
     pid, destination, word, whose, outcome, *said = row[2:]
-    is_dns = due.function == "dns"
+    is_dns = due.health_test == "dns"
     is_as_new = due.destination == "own" or (destination in due.destination.split(",") and word == due.word)
-    return Question(
-        function=due.function,
+    return PodRequest(
+        function=due.health_test,
         host=host,
         pod=due.pod.name,
         pid=int(pid),
@@ -191,11 +191,11 @@ def _question(host: str, due: Due, row: list[str]) -> Question:
     )
 
 
-def confirmed(questions: Iterable[Question], later: Listing, policies: Policies | None = None) -> Iterator[Question]:
-    """Add the network policies to the failed questions, and drop those whose pod at either end has gone since."""
+def confirmed(requests: Iterable[PodRequest], later: Listing, policies: Policies | None = None) -> Iterator[PodRequest]:
+    """Add the network policies to the failed requests, and drop those whose pod at either end has gone since."""
     pods = {(pod.name, pod.address): pod for place in later.places.values() for pod in place.all_pods}
     policies = policies or Policies(later)
-    for each in questions:
+    for each in requests:
         source, target = pods.get((each.pod, each.source)), pods.get((each.destination_pod, each.destination))
         if not each.has_failed:
             yield each

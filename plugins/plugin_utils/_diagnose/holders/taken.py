@@ -233,14 +233,20 @@ def _by_path(node: Node, claim: Claim, holder: ResourceHolder, since: str) -> Ta
     is_stale_pid = wanted == "pid_file" and holder.state == "file"
     words = "a pid file without its process" if is_stale_pid else _PATH_WORDS[holder.state]
     who = f"{words} ({f'to {holder.target}, ' if holder.target else ''}{since})"
-    look = shlex.join(("ls", "-ld", holder.path))
+    inspect_hosts = shlex.join(("ls", "-ld", holder.path))
     move = shlex.join(("mv", holder.path, f"{holder.path}.aside"))
     if any(is_below(holder.path, place) or is_below(place, holder.path) for place in _places_of_data(node)):
-        return Taken(claim, holder, who, "data belongs there: check that its disk is mounted, or restore it", look)
+        return Taken(
+            claim, holder, who, "data belongs there: check that its disk is mounted, or restore it", inspect_hosts
+        )
     if holder.state == "dangling_link" and not _is_volatile(holder):
-        return Taken(claim, holder, who, "its target may be on a disk that is not mounted: bring that back", look)
+        return Taken(
+            claim, holder, who, "its target may be on a disk that is not mounted: bring that back", inspect_hosts
+        )
     if holder.state in ("directory", "file", "mount") and not is_stale_pid:
-        return Taken(claim, holder, who, "it may hold somebody's data", look if holder.state == "mount" else move)
+        return Taken(
+            claim, holder, who, "it may hold somebody's data", inspect_hosts if holder.state == "mount" else move
+        )
     return Taken(claim, holder, who, "it is a leftover, and holds no data", move, "move_path")
 
 

@@ -84,8 +84,8 @@ def exhausted(seen: Symptoms, cluster: Cluster) -> Iterator[Testimony]:
         resource, unit = _RESOURCES[shortage.name], ""
         victims = {shortage.holder, *((PODS, "kubelet") if shortage.holder in (RUNTIME, "kubelet") else ())}
         is_shared = shortage.holder == NODE or shortage.name == "pids.max"
-        complaints = (complaint for complaint in seen.complaints if is_shared or complaint.of in victims)
-        said = {error.of: cleaned(error.text) for error in complaints if shortage.refusal_in(error.text)}
+        error_lines = (error_line for error_line in seen.error_lines if is_shared or error_line.of in victims)
+        said = {error.of: cleaned(error.text) for error in error_lines if shortage.refusal_in(error.text)}
         if not said:
             continue
         can_raise = bool(resource.enough)

@@ -13,7 +13,7 @@ from ..common.failure_rules import cleaned, search
 from ..edits.components import RUNTIME, broken, failed_component
 from ..workloads.pods import faltering, obstacles
 
-__all__ = ["LATELY", "PODS", "Complaint", "Symptoms", "Testimony", "component_of", "logged", "quoted", "symptoms_of"]
+__all__ = ["LATELY", "PODS", "ErrorLine", "Symptoms", "Testimony", "component_of", "logged", "quoted", "symptoms_of"]
 
 PODS = "pods"
 LATELY = 600  # seconds; the kubelet's longest back-off fits twice
@@ -21,7 +21,7 @@ _PROGRAMS = {"kube-controller": "kube-controller-manager", **dict.fromkeys(("con
 
 
 @dataclass(frozen=True)
-class Complaint:
+class ErrorLine:
     """A line in the log of something that fails."""
 
     # A component, or PODS.
@@ -36,7 +36,7 @@ class Symptoms:
     node: Node
     # The components that do not work.
     down: tuple[str, ...]
-    complaints: tuple[Complaint, ...]
+    error_lines: tuple[ErrorLine, ...]
 
     @property
     def host(self) -> HostFacts:
@@ -50,7 +50,9 @@ class Symptoms:
 
     def saying(self, *rows: str) -> dict[str, str]:
         """Map each failing party whose log has one of these rows of the table to its last such message."""
-        return {complaint.of: cleaned(complaint.text) for complaint in self.complaints if search(complaint.text, *rows)}
+        return {
+            error_line.of: cleaned(error_line.text) for error_line in self.error_lines if search(error_line.text, *rows)
+        }
 
 
 @dataclass(frozen=True)
@@ -80,25 +82,25 @@ def symptoms_of(cluster: Cluster, node: Node) -> Symptoms:
     return Symptoms(node, down, (*_of_components(cluster, node, down), *_of_pods(cluster, node)))
 
 
-def _of_components(cluster: Cluster, node: Node, down: Sequence[str]) -> Iterator[Complaint]:
+def _of_components(cluster: Cluster, node: Node, down: Sequence[str]) -> Iterator[ErrorLine]:
     """Yield the last words of the components that something still tries to start."""
     for name in down:
         seen = failed_component(cluster, node, name)
         if seen is not None and not seen.is_stopped:
             runs = (run for run in reversed(seen.ending.runs) if not run.ended or seen.ending.now - run.ended < LATELY)
-            yield from (Complaint(name, line) for line in (*(w for run in runs for w in run.words), *seen.log))
+            yield from (ErrorLine(name, line) for line in (*(w for run in runs for w in run.words), *seen.log))
             if seen.is_pod and not seen.has_process and node.kubelet is not None:
-                yield from (Complaint(name, line) for line in node.kubelet.needs.errors if name in line)
+                yield from (ErrorLine(name, line) for line in node.kubelet.needs.errors if name in line)
 
 
-def _of_pods(cluster: Cluster, node: Node) -> Iterator[Complaint]:
+def _of_pods(cluster: Cluster, node: Node) -> Iterator[ErrorLine]:
     """Yield the errors that keep the node's pods from starting, and the last words of its failing add-ons."""
     if node.kubelet is None:
         return
-    yield from (Complaint(PODS, error.said) for obstacle in obstacles(node, cluster) for error in obstacle.errors)
+    yield from (ErrorLine(PODS, error.said) for obstacle in obstacles(node, cluster) for error in obstacle.errors)
     failing = {pod.name for pod in faltering(node)}
     for run in reversed(node.addons.words if node.addons else ()):
-        yield from (Complaint(PODS, line.text) for line in run.lines if run.pod in failing)
+        yield from (ErrorLine(PODS, line.text) for line in run.lines if run.pod in failing)
 
 
 def component_of(program: str) -> str:

@@ -224,7 +224,7 @@ def _memory(seen: Symptoms) -> Iterator[Testimony]:
     own = [kill for kill in own if component_of(kill["task"]) in seen.down]
     is_short = kernel.memory_available * 20 < kernel.memory
     lasting = [kill for kill in shared if is_short and not kill["limited"]]
-    if own or (lasting and (seen.down or seen.complaints)):
+    if own or (lasting and (seen.down or seen.error_lines)):
         kill = (own or lasting)[-1]
         where = f"the cgroup {kill['limited']} has reached its limit of" if kill["limited"] else "the node is out of"
         state = f"{human(kernel.memory_available)} of {human(kernel.memory)} are available"

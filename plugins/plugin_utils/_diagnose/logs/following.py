@@ -8,9 +8,9 @@ from dataclasses import replace
 from ..._inspect.pods.pod_needs import PodNeeds
 from ...model import Cluster, Finding
 from ..controllers.controllers import COMPONENTS
-from .complaints import Complaint, complaint_behind, complaints_of
 from .denials import lost_default
 from .errors import Error, Forbidden, Refused, Undecryptable, Unreachable
+from .logged_errors import LoggedError, error_behind, errors_of
 
 __all__ = ["advice_on", "causes_of_pods_error", "with_error_causes", "with_headlines"]
 
@@ -56,16 +56,16 @@ def with_error_causes(finding: Finding, cluster: Cluster, causes: tuple[str, ...
         return ("runtime.image_missing", *causes)
     if finding.code == "controllers.down":
         return (*causes, *_of_own_apiserver(finding.host, cluster))
-    if (complaint := complaint_behind(finding, cluster)) is None:
+    if (logged_error := error_behind(finding, cluster)) is None:
         return causes
-    error = complaint.error
+    error = logged_error.error
     if isinstance(error, Forbidden) and (code := lost_default(error, cluster)):
         return (f"{code}@any", *causes)
     if isinstance(error, Undecryptable) and not error.is_of_plugin:
         own = [f"apiserver.encryption_{each}" for each in _OF_KEYS]
         return (*own, *(f"{each}@master" for each in own), *causes)
     if isinstance(error, Refused) and not error.is_relayed:
-        return (*causes, *_OF_REFUSAL[error.why], *(_OF_POD_REFUSAL.get(error.why, ()) if complaint.pod else ()))
+        return (*causes, *_OF_REFUSAL[error.why], *(_OF_POD_REFUSAL.get(error.why, ()) if logged_error.pod else ()))
     if isinstance(error, Unreachable) and finding.code in _OF_A_CLIENT:
         return (*causes, *_OF_PATH)
     return causes
@@ -83,9 +83,9 @@ def causes_of_pods_error(error: Error | None) -> tuple[str, ...]:
 def _of_own_apiserver(host: str, cluster: Cluster) -> Iterator[str]:
     """Yield the causes on this host for which its controllers and its API server refuse each other."""
     for name in COMPONENTS:
-        for complaint in complaints_of(cluster, name, host):
-            if isinstance(complaint.error, Refused):
-                yield from (cause.removesuffix("@master") for cause in _OF_REFUSAL[complaint.error.why])
+        for logged_error in errors_of(cluster, name, host):
+            if isinstance(logged_error.error, Refused):
+                yield from (cause.removesuffix("@master") for cause in _OF_REFUSAL[logged_error.error.why])
 
 
 def with_headlines(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
@@ -94,42 +94,45 @@ def with_headlines(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Fin
 
 
 def _with_headline(finding: Finding, cluster: Cluster) -> Finding:
-    complaint = _unexplained(finding, cluster)
-    if complaint is None or any(complaint.said in text for text in finding.quoted):
+    logged_error = _unexplained(finding, cluster)
+    if logged_error is None or any(logged_error.said in text for text in finding.quoted):
         return finding
-    who = complaint.name if complaint.host == finding.host else f"{complaint.name} on {complaint.host}"
-    summary = f"{finding.summary}; {who} keeps failing with: {complaint.said}"
-    quoted = (*finding.quoted, complaint.said)
-    return replace(finding, summary=summary, quoted=quoted, reason=finding.reason or complaint.said)
+    who = logged_error.name if logged_error.host == finding.host else f"{logged_error.name} on {logged_error.host}"
+    summary = f"{finding.summary}; {who} keeps failing with: {logged_error.said}"
+    quoted = (*finding.quoted, logged_error.said)
+    return replace(finding, summary=summary, quoted=quoted, reason=finding.reason or logged_error.said)
 
 
-def _unexplained(finding: Finding, cluster: Cluster) -> Complaint | None:
+def _unexplained(finding: Finding, cluster: Cluster) -> LoggedError | None:
     """Return the finding's error, unless the finding's own check has followed it."""
     is_followed = finding.code.startswith("addon.") and finding.code != "addon.not_ready"
-    return None if is_followed or finding.code == "apiserver.down" else complaint_behind(finding, cluster)
+    return None if is_followed or finding.code == "apiserver.down" else error_behind(finding, cluster)
 
 
-def advice_on(finding: Finding, cluster: Cluster) -> tuple[Complaint, str] | None:
+def advice_on(finding: Finding, cluster: Cluster) -> tuple[LoggedError, str] | None:
     """Return the error of a finding that nothing explains, and what the operator can do about it; or None."""
-    if (complaint := _unexplained(finding, cluster)) is None:
+    if (logged_error := _unexplained(finding, cluster)) is None:
         return None
-    error, name = complaint.error, complaint.name
+    error, name = logged_error.error, logged_error.name
     if isinstance(error, Unreachable):
-        return complaint, f"let {name} reach port {error.port} of {error.host}, or correct that address"
+        return logged_error, f"let {name} reach port {error.port} of {error.host}, or correct that address"
     if isinstance(error, Forbidden) and error.user.startswith("system:node:"):
-        return complaint, "give kube-apiserver the authorizer Node, and the kubelet the name that is in its certificate"
-    if isinstance(error, Refused) and complaint.pod and error.why == "authority":
         return (
-            complaint,
+            logged_error,
+            "give kube-apiserver the authorizer Node, and the kubelet the name that is in its certificate",
+        )
+    if isinstance(error, Refused) and logged_error.pod and error.why == "authority":
+        return (
+            logged_error,
             "let --root-ca-file of kube-controller-manager name the API server's CA, which pods get from it",
         )
     if isinstance(error, Forbidden):
-        return complaint, f"find out why {error.user} may not {error}"
+        return logged_error, f"find out why {error.user} may not {error}"
     if isinstance(error, Refused):
-        return complaint, f"{name} and its server do not trust each other: {_ADVICE_ON_REFUSAL[error.why]}"
+        return logged_error, f"{name} and its server do not trust each other: {_ADVICE_ON_REFUSAL[error.why]}"
     if isinstance(error, Undecryptable):
         what = (
             "start its KMS plugin" if error.is_of_plugin else "give it the configuration with the keys of its records"
         )
-        return complaint, f"{name} cannot decrypt what is in etcd: {what}"
-    return complaint, f"remove the cause of the error that {name} keeps logging"
+        return logged_error, f"{name} cannot decrypt what is in etcd: {what}"
+    return logged_error, f"remove the cause of the error that {name} keeps logging"

@@ -15,7 +15,7 @@ from ..common.enumerations import briefly
 from ..views.etcd_servers import own_names
 from ..views.node_names import owns_address
 from ..views.working_apiservers import serving
-from .client_side import Edit, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
+from .client_side import Edit, attempt_of, facts_on, is_loopback, open_at, restart_of, with_lines
 from .failed import working_peer
 from .hops import Hop
 
@@ -83,7 +83,7 @@ def balancer_hop(cluster: Cluster, connection: Connection) -> Hop | None:
     balancer, backends = _at(facts_on(cluster, host), port)
     if balancer is None:
         return None
-    node, first, result = cluster.node(host), backends[0], trial_of(cluster, connection).result
+    node, first, result = cluster.node(host), backends[0], attempt_of(cluster, connection).result
     listed = briefly([each.found["at"] for each in backends])
     hop = Hop("balancer", host, "passes", f"{balancer.program} passes connections to {listed}")
     if result in ("answers", "untrusted"):

@@ -7,12 +7,12 @@ import shlex
 from dataclasses import dataclass
 
 from ..._inspect.edits.history import ConfigFile
-from ..._inspect.network.clients import Balancer, ClientFacts, Trial
+from ..._inspect.network.clients import Balancer, ClientFacts, RequestAttempt
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node
 from ..edits.components import unit_of
 
-__all__ = ["Edit", "address_in", "facts_on", "is_loopback", "open_at", "restart_of", "trial_of", "with_lines"]
+__all__ = ["Edit", "address_in", "attempt_of", "facts_on", "is_loopback", "open_at", "restart_of", "with_lines"]
 
 
 @dataclass(frozen=True)
@@ -35,13 +35,13 @@ def facts_on(cluster: Cluster, host: str) -> ClientFacts | None:
     return traces.clients if traces is not None else None
 
 
-def trial_of(cluster: Cluster, connection: Connection, *, is_proxied: bool = False) -> Trial:
-    """Return how far the trial of a connection got."""
-    traces, untried = cluster.node(connection.host).traces, Trial("unknown", "no request was made")
+def attempt_of(cluster: Cluster, connection: Connection, *, is_proxied: bool = False) -> RequestAttempt:
+    """Return how far the attempt of a connection got."""
+    traces, untried = cluster.node(connection.host).traces, RequestAttempt("unknown", "no request was made")
     if traces is None or traces.clients is None:
         return untried
-    trials = traces.clients.proxied if is_proxied else traces.clients.direct
-    return trials.get(traces.asked.index(connection), untried)
+    attempts = traces.clients.proxied if is_proxied else traces.clients.direct
+    return attempts.get(traces.asked.index(connection), untried)
 
 
 def address_in(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ..._inspect.addons.addon_facts import dig
 from ..._inspect.excerpt import excerpt
-from ..._inspect.health_tests.questions import Question
+from ..._inspect.health_tests.pod_requests import PodRequest
 from ..._inspect.network.connections import KUBELET_PORT
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node, once
@@ -17,12 +17,12 @@ from ..common.failure_rules import search
 from ..health_tests.large_packets import LARGE, losses
 from ..health_tests.node_ports import NODE_PORT, closed_ports
 from ..health_tests.policies.matching import CLOSED
-from ..logs.complaints import API, Complaint, logged
 from ..logs.errors import Unreachable, read_error
+from ..logs.logged_errors import API, LoggedError, logged
 from ..views.connections import blocked, kubelets_tried
 from ..views.leases import heartbeats
 from ..views.working_apiservers import is_serving, serving
-from ..workloads.answers import failed_questions
+from ..workloads.answers import failed_requests
 from ..workloads.roles import DNS, NETWORK, PROXY, Role, role_of, workload_of
 from ..workloads.workloads import listing
 from .client_side import address_in, is_loopback
@@ -40,10 +40,10 @@ __all__ = [
     "works",
 ]
 
-_MOST = 40  # clients' nodes per judgement; the rest get their turn once these are repaired
+_MOST = 40  # clients' nodes per diagnosis; the rest get their turn once these are repaired
 _RETRY = 30  # seconds within which every client tries again
 _RENEWAL = 20  # seconds: a kubelet renews its lease every 10
-# The function by which a repair of an add-on's path is proven.
+# The health test by which a repair of an add-on's path is proven.
 _PROVEN_BY: dict[Role | None, str] = {DNS: "dns", PROXY: "service", NETWORK: "pod_to_pod"}
 _URL = re.compile(r"https://\[?((?<=\[)[0-9a-fA-F:.]+|[\w.-]+)\]?(?::(\d+))?")
 
@@ -73,11 +73,11 @@ def works(cluster: Cluster, host: str, client: str, server: str) -> bool:
         return _reports(cluster, node)
     if client == "pod" and server == "apiserver":  # only add-ons have such a connection
         waiting = node.kubelet.needs.pods.waiting if node.kubelet is not None else None
-        has_failures = any(each.host == host for each in failed_questions(cluster))
+        has_failures = any(each.host == host for each in failed_requests(cluster))
         return waiting is not None and not has_failures and not any(role_of(workload_of(pod)) for pod in waiting)
     if client == "pod":
-        questions = cluster.asked[host].questions if host in cluster.asked else ()
-        return any(q.function == server and q.resolver != "own" and not q.has_failed for q in questions)
+        requests = cluster.asked[host].questions if host in cluster.asked else ()
+        return any(q.function == server and q.resolver != "own" and not q.has_failed for q in requests)
     return is_serving(node, cluster) and fails_no_more(cluster, host, client, server)
 
 
@@ -122,7 +122,7 @@ def onward(cluster: Cluster, connection: Connection) -> Connection | None:
 
 
 def to_ask(cluster: Cluster) -> dict[str, tuple[Connection, ...]]:
-    """Map each node that gets the second look to the connections that it is asked about."""
+    """Map each node that gets the follow-up read to the connections that it is asked about."""
     clients = list(dict.fromkeys(each.host for each in failed_connections(cluster)))[:_MOST]
     asked: dict[str, dict[Connection, None]] = {}
     for first in (each for each in failed_connections(cluster) if each.host in clients):
@@ -204,7 +204,7 @@ def _of_logs(cluster: Cluster, node: Node) -> Iterator[Connection]:
     found = [each for each in logged(cluster, node.name) if each.component != "kubelet"]
     for answer in (each.log for each in cluster.asked.values()) if is_serving(node, cluster) else ():
         # The API server has passed on why it could not read a log.
-        found += [Complaint(node.name, API, error, answer, 1, 0)] if (error := read_error(answer)) else []
+        found += [LoggedError(node.name, API, error, answer, 1, 0)] if (error := read_error(answer)) else []
     for each in found:
         if isinstance(each.error, Unreachable) and (server := _wanted(cluster, each, each.error)):
             client = "pod" if each.pod else API if server == "webhook" else each.component
@@ -215,20 +215,20 @@ def _of_logs(cluster: Cluster, node: Node) -> Iterator[Connection]:
                 yield replace(connection, function="logs" if server == "kubelet" else "")
 
 
-def _wanted(cluster: Cluster, complaint: Complaint, error: Unreachable) -> str:
+def _wanted(cluster: Cluster, logged_error: LoggedError, error: Unreachable) -> str:
     """Tell by its address which server of the cluster the client wanted to reach; "" for any other."""
     services = {"{1}.{0}.svc".format(*each.service.split("/")) for each in hooks(cluster) if each.closed and each.ready}
     if error.is_relayed:
         return "webhook" if error.host in services else ""
-    api = cluster.node(complaint.host).apiserver
+    api = cluster.node(logged_error.host).apiserver
     members = (_URL.search(url.replace("http:", "https:")) for url in (api.etcd_servers if api else ()))
     if any(url and (url[1], int(url[2] or 0)) == (error.host, error.port) for url in members):
         return "etcd"
-    if complaint.pod:  # a pod writes its own log, so only the way to the API is followed
+    if logged_error.pod:  # a pod writes its own log, so only the way to the API is followed
         return "apiserver" if error.host == cluster.services.api or error.port in _api_ports(cluster) else ""
     if error.port == KUBELET_PORT:
         return "kubelet"
-    return "apiserver" if complaint.component != API and error.path.startswith("/api") else ""
+    return "apiserver" if logged_error.component != API and error.path.startswith("/api") else ""
 
 
 @once
@@ -236,7 +236,7 @@ def _api_ports(cluster: Cluster) -> frozenset[int]:
     return frozenset(master.apiserver.port for master in cluster.masters if master.apiserver is not None)
 
 
-def _should_work(cluster: Cluster, complaint: Complaint, connection: Connection) -> bool:
+def _should_work(cluster: Cluster, logged_error: LoggedError, connection: Connection) -> bool:
     """Tell whether the server of a component's connection works, and the error is not left from that server's start."""
     node, is_proxied = cluster.node(connection.host), connection.error.startswith("proxyconnect")
     if connection.server == "etcd":
@@ -244,25 +244,27 @@ def _should_work(cluster: Cluster, complaint: Complaint, connection: Connection)
         is_served = any(etcd is not None and etcd.linearizable for etcd in members)
         return is_served and not is_serving(node, cluster) and not is_loopback(connection.address)
     if connection.server == "apiserver":
-        beats, facts = heartbeats(cluster), node.controllers and node.controllers.controller(complaint.component)
-        has_leader = beats is not None and (pulse := beats.component(complaint.component)) is not None and pulse.fresh
-        is_current = bool(facts and facts.started) and complaint.age < _RETRY
+        beats, facts = heartbeats(cluster), node.controllers and node.controllers.controller(logged_error.component)
+        has_leader = (
+            beats is not None and (pulse := beats.component(logged_error.component)) is not None and pulse.fresh
+        )
+        is_current = bool(facts and facts.started) and logged_error.age < _RETRY
         # While a leader works, a timeout is usually left from the last restart of the API server.
         return is_current and is_serving(node, cluster) and _has_served(cluster) and (is_proxied or not has_leader)
     # kubelets_tried has the other failures of connections to kubelets.
-    return complaint.age < 2 * _RETRY and (connection.server == "webhook" or is_proxied)
+    return logged_error.age < 2 * _RETRY and (connection.server == "webhook" or is_proxied)
 
 
-def _from_addon(cluster: Cluster, complaint: Complaint, connection: Connection) -> Iterator[Connection]:
+def _from_addon(cluster: Cluster, logged_error: LoggedError, connection: Connection) -> Iterator[Connection]:
     """Yield the connection as it begins in the add-on's own network, if it keeps failing and has a known source."""
-    space, name = complaint.pod.split("/")
+    space, name = logged_error.pod.split("/")
     read = (m.addons.objects.get(f"{listing(space, 'pods')}/{name}", ()) for m in cluster.masters if m.addons)
     pod = next((each for objects in read for each in objects), None)
-    is_of_node = dig(pod, "spec", "hostNetwork") if pod else role_of(complaint.component) is PROXY
+    is_of_node = dig(pod, "spec", "hostNetwork") if pod else role_of(logged_error.component) is PROXY
     source = "" if is_of_node else dig(pod, "status", "podIP")
-    function = _PROVEN_BY.get(role_of(complaint.component))
-    if function and source is not None and connection.address and complaint.count > 1 and _has_served(cluster):
-        yield replace(connection, source=source, function=function, error=f"{complaint.name}: {connection.error}")
+    health_test = _PROVEN_BY.get(role_of(logged_error.component))
+    if health_test and source is not None and connection.address and logged_error.count > 1 and _has_served(cluster):
+        yield replace(connection, source=source, function=health_test, error=f"{logged_error.name}: {connection.error}")
 
 
 def _between_nodes(cluster: Cluster) -> Iterator[Connection]:
@@ -284,13 +286,13 @@ def _between_nodes(cluster: Cluster) -> Iterator[Connection]:
 
 
 @once
-def left_behind(cluster: Cluster) -> list[Question]:
-    """Return the questions of single pods to a resolver that new pods no longer get. They fail no function."""
-    found: list[Question] = []
+def left_behind(cluster: Cluster) -> list[PodRequest]:
+    """Return the requests of single pods to a resolver that new pods no longer get. They fail no health test."""
+    found: list[PodRequest] = []
     for asked in cluster.asked.values():
         new = {q.destination for q in asked.questions if q.resolver in ("new", "both") and not q.has_failed}
         old = (q for q in asked.questions if new and q.resolver == "own" and q.destination not in new)
-        found += (q for q in old if q.has_failed and not q.policy and q not in failed_questions(cluster))
+        found += (q for q in old if q.has_failed and not q.policy and q not in failed_requests(cluster))
     return found
 
 
@@ -306,14 +308,14 @@ def _further(cluster: Cluster) -> Iterator[Connection]:
             error=f"packets above {each.passes:,} bytes get no answer",
             size=each.passes + 1,
         )
-    for trial in closed_ports(cluster):
-        ends = (trial.host, "node", NODE_PORT, trial.address, trial.to.port)
-        yield Connection(*ends, to_host=trial.to_host, function=NODE_PORT, error=trial.outcome)
+    for attempt in closed_ports(cluster):
+        ends = (attempt.host, "node", NODE_PORT, attempt.address, attempt.to.port)
+        yield Connection(*ends, to_host=attempt.to_host, function=NODE_PORT, error=attempt.outcome)
 
 
 def _of_pods(cluster: Cluster) -> Iterator[Connection]:
-    """Yield the connections of the questions that pods have asked in vain."""
-    for each in (*failed_questions(cluster), *left_behind(cluster)):
+    """Yield the connections of the failed test requests of pods."""
+    for each in (*failed_requests(cluster), *left_behind(cluster)):
         yield Connection(
             each.host,
             "pod",

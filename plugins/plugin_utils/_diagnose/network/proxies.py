@@ -16,7 +16,7 @@ from ..._inspect.network.traces import Connection
 from ...model import Cluster, Node
 from ..common.failure_rules import search
 from ..edits.config_lines import places_in
-from .client_side import Edit, address_in, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
+from .client_side import Edit, address_in, attempt_of, facts_on, is_loopback, open_at, restart_of, with_lines
 from .failed import failed_connections, working_peer
 from .hops import Hop
 
@@ -89,7 +89,7 @@ def environment_hop(cluster: Cluster, connection: Connection, facts: ClientFacts
     if not name:
         return hop
     proxy = variables[name]
-    through, direct = trial_of(cluster, connection, is_proxied=True).result, trial_of(cluster, connection).result
+    through, direct = attempt_of(cluster, connection, is_proxied=True).result, attempt_of(cluster, connection).result
     if through == "answers" or through == direct == "untrusted":
         return replace(hop, kind="proxy", says=f"the proxy {proxy} passes the connection on")
     is_logged = search(connection.error, "proxy_fails") or re.sub(r"^.*(@|//)|/$", "", proxy) in connection.error

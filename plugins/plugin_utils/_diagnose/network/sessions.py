@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ..._inspect.network.traces import Connection
 from ...model import Cluster
-from .client_side import facts_on, trial_of
+from .client_side import attempt_of, facts_on
 
 __all__ = ["closed_session", "sessions_behind"]
 
@@ -34,6 +34,6 @@ def closed_session(cluster: Cluster, host: str, port: int) -> Connection | None:
     for each in traces.asked if traces is not None else ():
         client, server = cluster.node(each.host).traces, facts_on(cluster, each.to_host)
         was_tried = (each.client, each.port) == (_CLIENT, port) and client is not None and each in client.asked
-        if was_tried and server and port in server.ports and trial_of(cluster, each).result in ("silent", "refused"):
+        if was_tried and server and port in server.ports and attempt_of(cluster, each).result in ("silent", "refused"):
             return each
     return None

@@ -20,7 +20,7 @@ from ..network.failed import connects, failed_connections, working_peer
 from ..network.hops import Hop
 from ..network.sessions import closed_session
 from ..views.connections import blocked, kubelets_tried
-from .mending import at_boot, by_hand
+from .path_repair import at_boot, by_hand
 from .trip import LOST, Lost, World
 from .walk import walk
 
@@ -32,7 +32,7 @@ INNER = re.compile(r"lo$|docker|br-[0-9a-f]{12}|virbr|cni|flannel|tunl|vxlan|cil
 
 @once
 def world_of(cluster: Cluster) -> World:
-    """Return the cluster's network, with the kernels that the second look has dumped."""
+    """Return the cluster's network, with the kernels that the follow-up read has dumped."""
     dumps = {n.name: n.traces.packets for n in cluster.hosts if n.traces is not None and n.traces.packets is not None}
     kernels = {host: read_kernel(each) for host, each in dumps.items()}
     ranges = [net for each in dumps.values() for net in each.pod_networks]

@@ -21,7 +21,7 @@ from .rule_ways import Met, rules_met
 from .scopes import may_meet
 from .trip import Packet
 
-__all__ = ["Gate", "Gates", "examples", "judge_needs"]
+__all__ = ["Gate", "Gates", "evaluate_needs", "examples"]
 
 _OF_POLICIES = "POLICIES_(pre|post)|_policy_|allow-host-ipv6"
 # The chains in which firewalld and ufw keep what somebody has configured.
@@ -60,7 +60,7 @@ class Gates:
     kept: set[str] = field(default_factory=set)
 
 
-def judge_needs(kernel: Kernel, needs: Iterable[Need], has_nftables: bool) -> Gates:
+def evaluate_needs(kernel: Kernel, needs: Iterable[Need], has_nftables: bool) -> Gates:
     """Judge each need in each managed base chain. `has_nftables`: nftables.service has loaded the rules of nft."""
     gates = Gates()
     bases = [(manager, each) for each in kernel.chains if (manager := _manager(kernel, each, has_nftables))]

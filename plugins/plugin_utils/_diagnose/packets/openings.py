@@ -11,7 +11,7 @@ from .needs import Need
 from .owners import FIREWALLS, owner_of
 from .rule_ways import Met, rules_met
 
-__all__ = ["Openings", "judge_openings"]
+__all__ = ["Openings", "evaluate_openings"]
 
 # A rule that tests one of these fields, or follows one that does, is meant for a certain source or port.
 _SINGLING = {"saddr", "dport"}
@@ -26,7 +26,7 @@ class Openings:
     kept: tuple[str, ...]
 
 
-def judge_openings(kernel: Kernel, wanted: Sequence[Need], failed: Collection[Need]) -> Openings:
+def evaluate_openings(kernel: Kernel, wanted: Sequence[Need], failed: Collection[Need]) -> Openings:
     """Leave out each need that a rule refuses on purpose. The rules that stop the `failed` ones are the fault."""
     found = {need: list(_refusals(kernel, need)) for need in wanted}
     blamed = {met.text for need in failed for met in found[need]}

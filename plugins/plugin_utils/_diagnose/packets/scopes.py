@@ -21,7 +21,7 @@ _ACK = "16/16"
 def needed(world: World, host: str, packet: Packet) -> list[Scope]:
     """Return what must pass a filter that has dropped the packet.
 
-    Questions only try a sample of the pods' network. So if the node forwards the packet of a pod, this is what
+    Test requests only try a sample of the pods' network. So if the node forwards the packet of a pod, this is what
     Kubernetes promises: pods reach pods, Services and the API servers, and nodes reach pods.
     """
     pods, services, nodes = (

@@ -13,7 +13,7 @@ from ..._inspect.network.traces import Connection
 from ...model import Cluster, once
 from ..common.enumerations import briefly
 from ..edits.config_lines import Place, places_in
-from ..network.client_side import Edit, address_in, facts_on, is_loopback, open_at, restart_of, trial_of, with_lines
+from ..network.client_side import Edit, address_in, attempt_of, facts_on, is_loopback, open_at, restart_of, with_lines
 from ..network.failed import working_peer
 from ..network.hops import Hop
 from ..network.lost_addresses import former_addresses
@@ -66,7 +66,7 @@ def name_hop(cluster: Cluster, connection: Connection, facts: ClientFacts) -> Ho
 
 def _is_astray(cluster: Cluster, connection: Connection, peer: str, theirs: str) -> bool:
     """Tell whether an address that differs from the peer's is a mistake, and not the installer's design or a move."""
-    if connection.to_host or trial_of(cluster, connection).result in ("answers", "unknown"):
+    if connection.to_host or attempt_of(cluster, connection).result in ("answers", "unknown"):
         return False
     if any(former_addresses(each, cluster) for each in cluster.masters):
         return False
@@ -114,8 +114,8 @@ def resolver_hop(cluster: Cluster, connection: Connection, facts: ClientFacts) -
 def outdated_pods(cluster: Cluster, connection: Connection) -> list[str]:
     """Return the pods that have the resolver that failed, if a new pod on their node would get one that works."""
     facts = facts_on(cluster, connection.host)
-    questions = cluster.asked[connection.host].questions
-    new = next((q for q in questions if q.function == "dns" and q.resolver != "own" and not q.has_failed), None)
+    requests = cluster.asked[connection.host].questions
+    new = next((q for q in requests if q.function == "dns" and q.resolver != "own" and not q.has_failed), None)
     if facts is None or new is None:
         return []
     same = (each for each in facts.pods if each.server == connection.address)
@@ -167,8 +167,8 @@ def _dns_addresses(cluster: Cluster, connection: Connection) -> list[str]:
 
 @once
 def _known_servers(cluster: Cluster) -> list[str]:
-    questions = (q for asked in cluster.asked.values() for q in asked.questions if q.function == "dns")
-    working = dict.fromkeys(q.destination for q in questions if not q.has_failed and q.resolver != "own")
+    requests = (q for asked in cluster.asked.values() for q in asked.questions if q.function == "dns")
+    working = dict.fromkeys(q.destination for q in requests if not q.has_failed and q.resolver != "own")
     shared = [each for each in working if not any(owns_address(node, each) for node in cluster.nodes)]
     return [*shared, *cluster.services.dns]
 
@@ -192,5 +192,5 @@ def _domains(cluster: Cluster) -> list[str]:
 
 def _denies(cluster: Cluster, connection: Connection) -> bool:
     """Tell whether the DNS server has answered, but with an error."""
-    questions = cluster.asked[connection.host].questions
-    return any(q.destination == connection.address and q.outcome == "error" for q in questions)
+    requests = cluster.asked[connection.host].questions
+    return any(q.destination == connection.address and q.outcome == "error" for q in requests)

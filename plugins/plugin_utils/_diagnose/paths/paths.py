@@ -8,7 +8,7 @@ from dataclasses import replace
 from ..._inspect.network.traces import Connection
 from ...model import Cluster, Finding, once
 from ..network.balancers import balancer_hop
-from ..network.client_side import facts_on, trial_of
+from ..network.client_side import attempt_of, facts_on
 from ..network.failed import failed_connections, left_behind, onward
 from ..network.hops import Hop, Path
 from ..network.proxies import environment_hop
@@ -34,7 +34,7 @@ _SYMPTOMS = {
         *("apiserver.admission_failing", "apiserver.webhook_unavailable", "apiserver.canary_failed"),
     ),
 }
-# A function -> the finding of its failure, which is on the node that the packets do not reach.
+# A health test -> the finding of its failure, which is on the node that the packets do not reach.
 _OF_RECEIVERS = {"large_packets": "node.large_packets_lost", "node_port": "node.node_port_closed"}
 # The findings on the server's node.
 _AT_THE_SERVER = {
@@ -46,7 +46,7 @@ _AT_THE_SERVER = {
 
 @once
 def paths(cluster: Cluster) -> tuple[Path, ...]:
-    """Return the path of each failed connection that the second look has followed."""
+    """Return the path of each failed connection that the follow-up read has followed."""
     followed = (c for c in failed_connections(cluster) if (t := cluster.node(c.host).traces) and c in t.asked)
     return tuple(Path(each, _followed(cluster, each)) for each in followed)
 
@@ -120,8 +120,8 @@ def _hops(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
 
 
 def _network(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
-    """Yield the hops in the kernel. Where a trial has connected, no reading of rules can say otherwise."""
-    result = trial_of(cluster, connection).result
+    """Yield the hops in the kernel. Where an attempt has connected, no reading of rules can say otherwise."""
+    result = attempt_of(cluster, connection).result
     if result in ("answers", "untrusted") or (result == "closed" and connection.to_host == connection.host):
         yield Hop("network", connection.host, "passes", f"a connection to {connection.address} was made")
         return
@@ -135,27 +135,27 @@ def _network(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
 
 def _at_the_server(cluster: Cluster, connection: Connection) -> Iterator[Hop]:
     """Yield the listener, a balancer and its way to a backend, and TLS."""
-    host, trial = connection.to_host or connection.host, trial_of(cluster, connection)
+    host, attempt = connection.to_host or connection.host, attempt_of(cluster, connection)
     there = facts_on(cluster, connection.to_host)
-    if trial.result in ("answers", "untrusted", "closed") or (there and connection.port in there.ports):
+    if attempt.result in ("answers", "untrusted", "closed") or (there and connection.port in there.ports):
         yield Hop("listener", host, "passes", f"a process listens on port {connection.port}")
     elif there is not None and there.ports:
         yield Hop("listener", host, "fails", f"no process listens on port {connection.port} of {host}")
-    elif trial.result == "refused":
+    elif attempt.result == "refused":
         yield Hop("listener", host, "fails", f"{connection.at} refuses connections")
     else:
         yield Hop("listener", host, "unread", f"the machine at {connection.at} was not inspected")
     if balancer := balancer_hop(cluster, connection) if connection.server == "apiserver" else None:
         yield balancer
-    if (balancer or not connection.to_host) and trial.result == "closed" and (second := onward(cluster, connection)):
+    if (balancer or not connection.to_host) and attempt.result == "closed" and (second := onward(cluster, connection)):
         yield from kernel_hops(cluster, second)
-    if trial.result == "answers":
+    if attempt.result == "answers":
         yield Hop("TLS", host, "passes", "the cluster's CA verifies the server")
-    elif trial.result == "closed":
-        yield Hop("TLS", host, "fails", f"{connection.at} accepts the connection, but does not answer: {trial.said}")
-    elif trial.result != "untrusted":
+    elif attempt.result == "closed":
+        yield Hop("TLS", host, "fails", f"{connection.at} accepts the connection, but does not answer: {attempt.said}")
+    elif attempt.result != "untrusted":
         yield Hop("TLS", host, "unread", "no request got as far")
     elif connection.server == "apiserver":
-        yield Hop("TLS", host, "fails", f"the certificate at {connection.at} is not accepted: {trial.said}")
+        yield Hop("TLS", host, "fails", f"the certificate at {connection.at} is not accepted: {attempt.said}")
     else:
         yield Hop("TLS", host, "unread", "the server speaks TLS, with a CA of its own that was not tried")

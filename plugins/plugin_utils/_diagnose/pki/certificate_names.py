@@ -8,8 +8,8 @@ from ..._inspect.pki.certificates import Cert
 from ...model import Cluster, Node, once
 from ..common.enumerations import briefly
 from ..common.unfinished import is_rekeyed
-from ..logs.complaints import complaints
 from ..logs.errors import Refused
+from ..logs.logged_errors import logged_errors
 from ..views.etcd_servers import hosts_of
 from ..views.node_names import canonical_address, owns_address
 from .certificates import authority_of, managed
@@ -89,10 +89,10 @@ def _cluster_wide_sans(node: Node, cluster: Cluster) -> frozenset[str]:
     }
     missed = {
         san_of(error.name)
-        for complaint in complaints(cluster)
-        if isinstance(error := complaint.error, Refused) and error.name and not error.is_relayed
+        for logged_error in logged_errors(cluster)
+        if isinstance(error := logged_error.error, Refused) and error.name and not error.is_relayed
         if san_of(error.name) not in _balancers(cluster)
-        or (complaint.component == "kubelet" and cluster.node(complaint.host).is_master)
+        or (logged_error.component == "kubelet" and cluster.node(logged_error.host).is_master)
     }
     of_peers = {name for m in cluster.masters if m is not node for name in _names(m, "apiserver")}
     return frozenset((of_peers | missed) & shared)

@@ -15,7 +15,7 @@ from ..views.leases import STALE, heartbeats, names_of, unelected
 from ..views.pace import late_programs
 from ..views.rbac import reporting_master
 from ..views.working_apiservers import is_serving, serving
-from ..workloads.answers import answers_of, failed_questions
+from ..workloads.answers import answers_of, failed_requests
 from ..workloads.pod_needs import has_network_pods
 from ..workloads.pods import obstacles, pods_of, unexplained
 from ..workloads.roles import DNS, role_of
@@ -101,7 +101,7 @@ def _runtime_answers(node: Node, cluster: Cluster) -> bool:
 
 
 def _pods_reach_each_other(node: Node, cluster: Cluster) -> bool:
-    return all(question.function == "dns" for question in failed_questions(cluster))
+    return all(request.function == "dns" for request in failed_requests(cluster))
 
 
 # Who should have acted.
@@ -260,12 +260,12 @@ def _starts_pods(node: Node, cluster: Cluster) -> bool:
     return not ages or (pods.newest is not None and pods.newest <= max(ages))
 
 
-def _answers(function: str) -> Callable[[Node, Cluster], bool]:
+def _answers(health_test: str) -> Callable[[Node, Cluster], bool]:
     def passes(node: Node, cluster: Cluster) -> bool:
         proofs = (answers.proof for host in cluster.asked for answers in answers_of(cluster, host))
-        states = {proof.state for proof in proofs if proof.function == function}
-        questions = (question for asked in cluster.asked.values() for question in asked.questions)
-        is_erratic = any(question.was_missed for question in questions if question.function == function)
+        states = {proof.state for proof in proofs if proof.health_test == health_test}
+        requests = (request for asked in cluster.asked.values() for request in asked.questions)
+        is_erratic = any(request.was_missed for request in requests if request.function == health_test)
         return "works" in states and "fails" not in states and not is_erratic
 
     return passes

@@ -240,7 +240,7 @@ def _denied(node: Node, cluster: Cluster) -> Verdict:
 def _collects_again(cluster: Cluster) -> bool:
     """Tell whether this run has removed what kept the collector from its lists, and a canary has been collected.
 
-    The collector logs no recovery, so its complaints outlast their cause.
+    The collector logs no recovery, so its errors outlast their cause.
     """
     is_repaired = any(kind == "etcd_key_delete" and state == "done" for (kind, __), state in cluster.attempts.items())
     return is_repaired and any(canary.garbage == "collected" for canary in cluster.pod_canaries.values())
@@ -271,10 +271,10 @@ def _cleanup(node: Node, cluster: Cluster) -> Verdict:
     if facts.source != "api":
         return _NO_API
     managers = (each for m in cluster.masters if m.controllers is not None for each in m.controllers.controllers)
-    complaint = next((manager.collector_line for manager in managers if manager.collector_line), "")
-    if complaint and not _collects_again(cluster):
+    logged_error = next((manager.collector_line for manager in managers if manager.collector_line), "")
+    if logged_error and not _collects_again(cluster):
         summary = "the garbage collector cannot list all kinds of objects, so deleted objects may leave their pods"
-        return Found("warning", summary, (tidy(complaint),), settling=True)
+        return Found("warning", summary, (tidy(logged_error),), settling=True)
     if why := facts.unread.get("doomed"):
         return CouldNotTell(f"the namespaces that are being deleted could not be read: {why}")
     old = (each for each in facts.doomed if _is_older(each.deleted, STARTING, node, cluster))

@@ -52,7 +52,7 @@ State = Literal["good", "empty", "unusable", "removed", "rogue", "unknown", "non
 LOST: tuple[State, ...] = ("empty", "unusable", "removed", "rogue")  # must not be started before it is replaced
 
 _ROGUE_REVISION = 1000  # an apiserver on an empty etcd writes some 300
-REVISION_SLACK = 1000  # changes that may be made between the looks at two nodes
+REVISION_SLACK = 1000  # changes that may be made between the inspections of two nodes
 
 _NEWER = "newer than that of the quorum"
 _RESTORING = "restoring"  # stopped by a run that was about to restore etcd from the data of another node

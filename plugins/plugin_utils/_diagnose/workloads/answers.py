@@ -1,55 +1,55 @@
-"""Decide which failed questions from pods are the cluster's fault."""
+"""Decide which failed requests from pods are the cluster's fault."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
-from ..._inspect.health_tests.questions import Question
+from ..._inspect.health_tests.pod_requests import PodRequest
 from ...model import Cluster, once
 from ..common.health_tests import Proof, State
 
-__all__ = ["ASKED", "Answers", "answers_of", "answers_to", "attempted", "failed_questions"]
+__all__ = ["ASKED", "Answers", "answers_of", "answers_to", "attempted", "failed_requests"]
 
-# Each of these functions needs those before it.
+# Each of these health tests needs those before it.
 ASKED = ("pod_to_pod", "service", "dns")
 
 
 @dataclass(frozen=True)
 class Answers:
-    """What the questions of one node prove about one function, for new pods or for the running ones."""
+    """What the requests of one node prove about one health test, for new pods or for the running ones."""
 
     proof: Proof
-    # The questions that decided the proof's state.
-    questions: tuple[Question, ...]
+    # The requests that decided the proof's state.
+    requests: tuple[PodRequest, ...]
 
 
 @once
-def failed_questions(cluster: Cluster) -> tuple[Question, ...]:
-    """Return the failed questions that nothing excuses."""
+def failed_requests(cluster: Cluster) -> tuple[PodRequest, ...]:
+    """Return the failed test requests that prove a fault of the cluster."""
     every = (each for host in cluster.asked for each in answers_of(cluster, host) if each.proof.state == "fails")
-    return tuple(dict.fromkeys(question for each in every for question in each.questions))
+    return tuple(dict.fromkeys(request for each in every for request in each.requests))
 
 
 @once
 def answers_of(cluster: Cluster, host: str) -> tuple[Answers, ...]:
-    """Return what the host's questions prove, in the order of ASKED."""
+    """Return what the host's requests prove, in the order of ASKED."""
     return answers_to(cluster.asked[host].questions if host in cluster.asked else ())
 
 
-def answers_to(questions: Collection[Question]) -> tuple[Answers, ...]:
-    """Return what these questions of one host prove, in the order of ASKED."""
-    counted = _with_one_service(questions)
-    return tuple(each for name in ASKED for each in _of_function([q for q in counted if q.function == name]))
+def answers_to(requests: Collection[PodRequest]) -> tuple[Answers, ...]:
+    """Return what these requests of one host prove, in the order of ASKED."""
+    counted = _with_one_service(requests)
+    return tuple(each for name in ASKED for each in _of_health_test([q for q in counted if q.function == name]))
 
 
-def _with_one_service(questions: Collection[Question]) -> list[Question]:
-    """Return the questions without those to the Service of DNS over TCP, or with them in place of the other Service's.
+def _with_one_service(requests: Collection[PodRequest]) -> list[PodRequest]:
+    """Return the requests without those to the Service of DNS over TCP, or with them in place of the other Service's.
 
     They only count if they alone fail. A refusal does not count: that Service may have no TCP port.
     """
-    second = [each for each in questions if (each.function, each.port) == ("service", 53)]
-    others = [each for each in questions if each not in second]
+    second = [each for each in requests if (each.function, each.port) == ("service", 53)]
+    others = [each for each in requests if each not in second]
     working = {each.function for each in others if not each.has_failed}
     is_lost = all(q.outcome in ("timeout", "unreachable") and not (q.policy or q.policies_unread) for q in second)
     if second and is_lost and working >= {"service", "dns"}:
@@ -57,20 +57,20 @@ def _with_one_service(questions: Collection[Question]) -> list[Question]:
     return others
 
 
-def attempted(question: Question) -> str:
-    """Say what the question tried, such as "resolve NAME at SERVER"."""
-    service = "of DNS" if question.port == 53 else "kubernetes"
+def attempted(request: PodRequest) -> str:
+    """Say what the request tried, such as "resolve NAME at SERVER"."""
+    service = "of DNS" if request.port == 53 else "kubernetes"
     return {
-        "pod_to_pod": f"reach the pod at {question.destination} on {question.destination_host}",
-        "service": f"connect to the Service {service} at {question.destination}",
-        "dns": f"resolve {question.name} at {question.destination}",
-    }[question.function]
+        "pod_to_pod": f"reach the pod at {request.destination} on {request.destination_host}",
+        "service": f"connect to the Service {service} at {request.destination}",
+        "dns": f"resolve {request.name} at {request.destination}",
+    }[request.function]
 
 
-def _of_function(questions: list[Question]) -> Iterator[Answers]:
+def _of_health_test(requests: list[PodRequest]) -> Iterator[Answers]:
     """Judge new and running pods apart. A pod that fails while another one gets an answer is at fault itself."""
-    new = [each for each in questions if each.is_of_canary or each.resolver in ("new", "both")]
-    running = [each for each in questions if not each.is_of_canary and each.resolver != "new"]
+    new = [each for each in requests if each.is_of_canary or each.resolver in ("new", "both")]
+    running = [each for each in requests if not each.is_of_canary and each.resolver != "new"]
     if new:
         yield _judged(new, "new")
     is_alone = len({each.pod for each in running}) == 1 and not all(each.has_failed for each in new)
@@ -78,19 +78,21 @@ def _of_function(questions: list[Question]) -> Iterator[Answers]:
         yield _judged(running, "running")
 
 
-def _judged(questions: list[Question], part: str) -> Answers:
-    first = questions[0]
+def _judged(requests: list[PodRequest], part: str) -> Answers:
+    first = requests[0]
 
-    def answers(state: State, why: str, decisive: list[Question]) -> Answers:
-        is_excused = state == "not_tested" and bool(first.policy)
-        return Answers(Proof(first.function, first.host, state, why, part, is_excused=is_excused), tuple(decisive))
+    def answers(state: State, why: str, decisive: list[PodRequest]) -> Answers:
+        may_be_forbidden = state == "not_tested" and bool(first.policy)
+        return Answers(
+            Proof(first.function, first.host, state, why, part, may_be_forbidden=may_be_forbidden), tuple(decisive)
+        )
 
-    if good := [each for each in questions if not each.has_failed]:
+    if good := [each for each in requests if not each.has_failed]:
         return answers("works", "pods got an answer", good)
-    if bad := [each for each in questions if not each.policy and not each.policies_unread]:
+    if bad := [each for each in requests if not each.policy and not each.policies_unread]:
         who = "a new pod" if part == "new" else "pods"
         return answers("fails", f"{who} on {first.host} cannot {attempted(bad[0])}", bad)
-    excuse = f"which {first.policy} may forbid"
+    why_unproven = f"which {first.policy} may forbid"
     if not first.policy:
-        excuse = f"and the network policies could not be read: {first.policies_unread}"
-    return answers("not_tested", f"{first.pod} cannot {attempted(first)}, {excuse}", questions)
+        why_unproven = f"and the network policies could not be read: {first.policies_unread}"
+    return answers("not_tested", f"{first.pod} cannot {attempted(first)}, {why_unproven}", requests)

@@ -16,7 +16,7 @@ from ..._inspect.records import FileFact
 from ...model import Cluster, Node, once
 from ..common.object_edits import changed_lines
 from ..common.recent import DAY
-from .answers import failed_questions
+from .answers import failed_requests
 from .pod_needs import REFERENCE_PLUGINS, has_usual_places
 from .workloads import DAEMONSETS
 
@@ -72,7 +72,7 @@ def _form(text: str) -> object:
 
 @once
 def _cut_off(cluster: Cluster) -> set[str]:
-    return {host for each in failed_questions(cluster) for host in (each.host, each.destination_host)}
+    return {host for each in failed_requests(cluster) for host in (each.host, each.destination_host)}
 
 
 def _fails(node: Node, cluster: Cluster) -> bool:

@@ -20,8 +20,8 @@ class Role:
     names: str
     # What follows if the add-on fails.
     effect: str
-    # The functions of the cluster that fail with it.
-    functions: tuple[str, ...] = ()
+    # The health tests that fail with it.
+    health_tests: tuple[str, ...] = ()
 
 
 DNS = Role("addon.dns_broken", r"coredns|kube-dns|node-?local-?dns", "pods cannot resolve names", ("dns",))
@@ -47,8 +47,8 @@ NAMES = "|".join(role.names for role in _ROLES)
 # Teams run programs with these names, too. Such a workload is only an add-on in the namespaces of its installers.
 _ALSO_OF_TEAMS = ("coredns", "kube-dns", "kube-proxy", "canal", "speaker")
 _OF_THE_CLUSTER = re.compile(r"kube-system|calico-system|metallb(-system)?|coredns|kube-dns")
-# The code of each finding about an add-on -> the functions that it breaks.
-CODES = {role.code: role.functions for role in _ROLES}
+# The code of each finding about an add-on -> the health tests that it breaks.
+CODES = {role.code: role.health_tests for role in _ROLES}
 # The codes of the findings about a CNI file.
 OF_FILES = ("network.config_wrong", "network.plugin_removed")
 

@@ -1,4 +1,4 @@
-"""An add-on with the objects that belong to it, and the paths at which the second look reads them. Pure."""
+"""An add-on with the objects that belong to it, and the paths at which the follow-up read finds them. Pure."""
 
 from __future__ import annotations
 

@@ -30,7 +30,7 @@ class LastWords:
 
 @dataclass(frozen=True)
 class AddonFacts:
-    """What the second look has read about add-ons on one node."""
+    """What the follow-up read has found about add-ons on one node."""
 
     # Why something could not be read.
     unread: str = ""

@@ -10,14 +10,14 @@ from ..lists import Listed, why_unread
 from ..shutdown import Ran
 from .tables import Row, rows_of
 
-__all__ = ["EXAMINED", "Api", "Objects", "Question", "Unread"]
+__all__ = ["EXAMINED", "Api", "Objects", "Query", "Unread"]
 
 EXAMINED = 200  # the most workloads, or pods of one sort, that are read whole
 Objects = Mapping[str, Sequence[ApiObject]]
 
 
 @dataclass(frozen=True)
-class Question:
+class Query:
     """What the reader has to know about the cluster, and what it is to read in any case."""
 
     # The nodes whose kubelets do not report, and those of them that are off on purpose.

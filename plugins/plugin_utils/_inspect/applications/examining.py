@@ -9,7 +9,7 @@ from dataclasses import replace
 from ..addons.addon_facts import ApiObject
 from . import objects, tables
 from .applications import Container, Pod, Workload
-from .asking import EXAMINED, Api, Objects, Question
+from .asking import EXAMINED, Api, Objects, Query
 from .owners import created_by_hand, without_replaced
 from .tables import Row
 
@@ -25,37 +25,37 @@ def counted(row: Row) -> Workload:
     return Workload(row.kind, row.full_name, row.ready, row.wanted)
 
 
-def is_ready(pod: Row, question: Question) -> bool:
+def is_ready(pod: Row, query: Query) -> bool:
     """Tell whether the pod is ready. The status of a pod on a silent node is the last that its kubelet has written."""
-    return bool(pod.ready) and pod.node not in question.silent and pod.full_name not in question.restarted
+    return bool(pod.ready) and pod.node not in query.silent and pod.full_name not in query.restarted
 
 
-def pod_facts(row: Row, whole: ApiObject, question: Question) -> Pod:
+def pod_facts(row: Row, whole: ApiObject, query: Query) -> Pod:
     """Return the facts of a pod, in which a container on probation is not ready."""
 
     def judged(container: Container) -> Container:
-        ending, since = container.ending, question.restarted.get(row.full_name, question.now)
+        ending, since = container.ending, query.restarted.get(row.full_name, query.now)
         if ending is None or ending.began < since or container.running_since - ending.ended < _BACK_OFF:
             return container
-        is_young = question.now - container.running_since <= ending.ended - ending.began + 5 <= _PROBATION
+        is_young = query.now - container.running_since <= ending.ended - ending.began + 5 <= _PROBATION
         return replace(container, is_ready=False, is_on_probation=True) if is_young else container
 
     pod = objects.pod_of(row, whole)
     return replace(pod, containers=tuple(map(judged, pod.containers)))
 
 
-def examined(api: Api, rows: Sequence[Row], question: Question) -> dict[str, Workload]:
+def examined(api: Api, rows: Sequence[Row], query: Query) -> dict[str, Workload]:
     """Map the object of each row to its workload, with what the API says about the pods that are not ready."""
-    rows = _without_pinned(api, _with_members(api, rows), question)
-    workloads = {row.object: _recounted(row, question) for row in rows}
+    rows = _without_pinned(api, _with_members(api, rows), query)
+    workloads = {row.object: _recounted(row, query) for row in rows}
     short = _with_revisions(api, [row for row in rows if not workloads[row.object].runs])
-    chosen = {row.object: _chosen(row.members, question) for row in short}
+    chosen = {row.object: _chosen(row.members, query) for row in short}
     built_in = [row for row in short if row.is_built_in]
     wholes = api.wholes(map(tables.path_of, (*built_in, *(pod for pods in chosen.values() for pod in pods))))
     born = created_by_hand(api, short)
     for row in short:
         dated = replace(row, born=born.get(row.object, row.born))
-        workloads[row.object] = _detailed(workloads[row.object], dated, chosen[row.object], wholes, question)
+        workloads[row.object] = _detailed(workloads[row.object], dated, chosen[row.object], wholes, query)
     return workloads | _with_events(api, [(row.uid, workloads[row.object]) for row in short])
 
 
@@ -83,9 +83,9 @@ def _with_revisions(api: Api, rows: Sequence[Row]) -> list[Row]:
     return [filled(row) if row.object in paths else row for row in rows]
 
 
-def _without_pinned(api: Api, rows: Sequence[Row], question: Question) -> list[Row]:
+def _without_pinned(api: Api, rows: Sequence[Row], query: Query) -> list[Row]:
     """Leave out the pods that can only run on nodes that are off on purpose. Their workloads do not want them."""
-    off = set(question.expected_down)
+    off = set(query.expected_down)
     if not off:
         return list(rows)
     placed = [pod for row in rows if row.kind != "DaemonSet" for pod in row.members if pod.node in ("", *off)]
@@ -94,7 +94,7 @@ def _without_pinned(api: Api, rows: Sequence[Row], question: Question) -> list[R
     def is_pinned(pod: Row) -> bool:
         return any(objects.is_pinned_to(whole, off) for whole in wholes.get(tables.path_of(pod), ()))
 
-    def excused(row: Row) -> Row:
+    def without_expected_down(row: Row) -> Row:
         if row.kind == "DaemonSet":
             left = tuple(pod for pod in row.members if pod.node not in off)
             absent = len(off)  # the pod for such a node may be gone
@@ -104,41 +104,41 @@ def _without_pinned(api: Api, rows: Sequence[Row], question: Question) -> list[R
         wanted = max(row.wanted - absent, min(row.wanted, len(left)))
         return replace(row, members=left, wanted=wanted)
 
-    return list(map(excused, rows))
+    return list(map(without_expected_down, rows))
 
 
-def _recounted(row: Row, question: Question) -> Workload:
+def _recounted(row: Row, query: Query) -> Workload:
     """Count the ready pods."""
     ready_on: dict[str, tuple[str, ...]] = {}
-    for pod in (pod for pod in row.members if is_ready(pod, question)):
+    for pod in (pod for pod in row.members if is_ready(pod, query)):
         ready_on[pod.revision] = (*ready_on.get(pod.revision, ()), pod.node)
     return replace(
         counted(row),
         ready=min(row.ready, sum(map(len, ready_on.values()))),
-        unready_on=tuple(pod.node for pod in row.members if not is_ready(pod, question) and not pod.has_ended),
+        unready_on=tuple(pod.node for pod in row.members if not is_ready(pod, query) and not pod.has_ended),
         ready_on={revision: tuple(dict.fromkeys(nodes))[:_PODS] for revision, nodes in ready_on.items()},
     )
 
 
-def _chosen(pods: Sequence[Row], question: Question) -> list[Row]:
+def _chosen(pods: Sequence[Row], query: Query) -> list[Row]:
     """Choose the pods to read, from different nodes and templates if possible.
 
     A pod that has ended only counts if no other is unready. If all look ready, their conditions may say otherwise.
     """
-    unready = [pod for pod in pods if not is_ready(pod, question)]
+    unready = [pod for pod in pods if not is_ready(pod, query)]
     live = [pod for pod in pods if not pod.has_ended]
     ended = sorted((pod for pod in unready if pod.has_ended), key=lambda pod: -pod.created)
     candidates = [pod for pod in unready if not pod.has_ended] or [*ended[:_PODS], *live]
     seen: Counter[tuple[str, str]] = Counter()
     ranked = []
     for pod in candidates:
-        rank = (is_ready(pod, question), seen[pod.node, pod.revision], pod.status == "Terminating", pod.name)
+        rank = (is_ready(pod, query), seen[pod.node, pod.revision], pod.status == "Terminating", pod.name)
         ranked.append((rank, pod))
         seen[pod.node, pod.revision] += 1
     return [pod for __, pod in sorted(ranked, key=lambda entry: entry[0])[:_PODS]]
 
 
-def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objects, question: Question) -> Workload:
+def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objects, query: Query) -> Workload:
     """Add what the whole objects say. A workload that was deleted meanwhile wants no pod."""
     paths = [tables.path_of(each) for each in ((row, *chosen) if row.is_built_in else chosen)]
     if any(path not in wholes for path in paths):
@@ -149,7 +149,7 @@ def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objec
         return replace(workload, wanted=0)
     whole, nodes = found[0], set(workload.unready_on)
     pods = [
-        replace(pod_facts(pod, read, question), changed=_changed(whole, filter(pod.is_made_from, row.revisions)))
+        replace(pod_facts(pod, read, query), changed=_changed(whole, filter(pod.is_made_from, row.revisions)))
         for pod in chosen
         for read in wholes[tables.path_of(pod)]
     ]

@@ -9,7 +9,7 @@ from dataclasses import replace
 from ..shutdown import Ran
 from . import objects, tables
 from .applications import Pod
-from .asking import EXAMINED, Api, Question
+from .asking import EXAMINED, Api, Query
 from .tables import Owner, Row
 
 __all__ = ["created_by_hand", "other_workloads", "unexplained", "without_replaced"]
@@ -44,7 +44,7 @@ def unexplained(pods: Sequence[Row], built_in: Sequence[Row]) -> set[str]:
     return {pod.name for pod in pods if not is_explained(pod)}
 
 
-def other_workloads(api: Api, pods: Sequence[Row], sets: Sequence[Row], question: Question) -> list[Row]:
+def other_workloads(api: Api, pods: Sequence[Row], sets: Sequence[Row], query: Query) -> list[Row]:
     """Return a row for each bare pod and each controller, with the pods that count for it.
 
     sets: the ReplicaSets that have no Deployment.
@@ -56,7 +56,7 @@ def other_workloads(api: Api, pods: Sequence[Row], sets: Sequence[Row], question
     of_sets = _of_replica_sets(sets, by_owner)
     for one in sets:
         by_owner.pop((one.space, _as_owner(one)), None)
-    recorded = _recorded(api, by_owner.keys(), question.ran)
+    recorded = _recorded(api, by_owner.keys(), query.ran)
     owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded)
     bare = [replace(pod, members=(pod,), born=pod.created) for pod in pods if pod.owner is None]
     return [*bare, *of_sets, *owners]

@@ -55,7 +55,7 @@ kr_boot_source() {
   printf 'val\tsource\t%s\t%s\t%s\t%s\n' "$1" "$KR_IS" "$type" "$source"
 }
 
-# Print the complaints of findmnt --verify as rows: a parse error has its line, another one its mount point. Left out
+# Print the errors of findmnt --verify as rows: a parse error has its line, another one its mount point. Left out
 # are the sources, which may have a password, and what systemd puts right: a missing mount point, and the order.
 # shellcheck disable=SC2016 # fields of awk
 KR_BOOT_VERIFIED='

@@ -391,7 +391,7 @@ kr_boot_haproxy() (
   kr_boot_on "${KR_OPTIONS:--f$NL/etc/haproxy/haproxy.cfg}" kr_boot_test haproxy "$KR_TESTED" -c
 )
 
-# kr_boot_keepalived: report the complaints of keepalived, except those with which it works, and the age of its files.
+# kr_boot_keepalived: report the errors of keepalived, except those with which it works, and the age of its files.
 # Its status tells too little: it is 0 without a file, and 5 or 6 for a harmless remark.
 kr_boot_keepalived() {
   local said config pid

@@ -281,7 +281,7 @@ def _controller(section: Section, name: str) -> Controller:
     refused: Line | None = next((w for w in own if "Unauthorized" in w.text), None)
     refusal = next((w for w in own if _REFUSAL.search(w.text)), Line(None, ""))
     lately = (w for w in log.lines if w.at and section.number("now") - w.at.timestamp() < 120)
-    complaints = [w.text for w in lately if _COLLECTOR.search(w.text)]
+    logged_errors = [w.text for w in lately if _COLLECTOR.search(w.text)]
     return Controller(
         name=name,
         manifest=section.file(path) if path else None,
@@ -295,7 +295,7 @@ def _controller(section: Section, name: str) -> Controller:
         unauthorized_line=refused.text if refused else "",
         refusal_line=refusal.text,
         refusal_at=refusal.at,
-        collector_line=complaints[-1] if complaints[1:] else "",
+        collector_line=logged_errors[-1] if logged_errors[1:] else "",
         log_path=log.path,
         log_written=log.written,
         restarts=log.restarts,

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Section changes of the second look: read each component's configuration files and their backups, and find when files
-# and packages last changed, when the node booted, and when its containers were started.
+# Section changes of the follow-up read: read each component's configuration files and their backups, and find when
+# files and packages last changed, when the node booted, and when its containers were started.
 
 KR_LISTED=$NL KR_TIMED=''
 

@@ -1,4 +1,4 @@
-"""Facts of the second look, which only a node with a problem gets: configuration files and their past."""
+"""Facts of the follow-up read, which only a node with a problem gets: configuration files and their past."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ class Available:
 
 @dataclass(frozen=True)
 class History:
-    """What the second look has read on one node. Times are epoch seconds there."""
+    """What the follow-up read has found on one node. Times are epoch seconds there."""
 
     # by component
     files: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)

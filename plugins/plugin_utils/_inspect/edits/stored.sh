@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Section stored of the second look: read what the cluster has kept of a node's configuration, namely the mirror pods of
-# the node KR_SET_NODE and the kubelet's ConfigMap.
+# Section stored of the follow-up read: read what the cluster has kept of a node's configuration, namely the mirror
+# pods of the node KR_SET_NODE and the kubelet's ConfigMap.
 #
 # Seconds after a manifest is edited, the kubelet has removed the earlier container with its log, and has replaced the
 # mirror pod if an API server answers. The earlier mirror pod is then only in etcd's write-ahead log and database file.

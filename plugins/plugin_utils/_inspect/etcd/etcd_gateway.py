@@ -126,11 +126,11 @@ def reply(text: str) -> Reply:
     if not mark:
         return Reply(0, {}, " ".join(text.split())[-300:])
     http = int(code[:3]) if code[:3].isdigit() else 0
-    complaint = " ".join(line for line in (body + code[3:]).splitlines() if line.startswith("curl:"))
+    logged_error = " ".join(line for line in (body + code[3:]).splitlines() if line.startswith("curl:"))
     data = _object(body)
     if http == 200:
         return Reply(http, data)
-    message = str(data.get("message") or data.get("error") or complaint or excerpt(" ".join(body.split()), 300))
+    message = str(data.get("message") or data.get("error") or logged_error or excerpt(" ".join(body.split()), 300))
     return Reply(http, data, message)
 
 

@@ -1,1 +1,1 @@
-"""Questions that only read, asked from the network namespace of a pod."""
+"""Test requests that only read, sent from the network namespace of a pod."""

@@ -25,7 +25,7 @@ class PodCanary:
     resolved: bool = False
     # The name of the pod, as long as it may exist.
     name: str = ""
-    # With not_started, the function that failed: start_pod, pod_address or volumes.
+    # With not_started, the health test that failed: start_pod, pod_address or volumes.
     lacks: str = ""
     # With not_started: the API server has failed to create the pod.
     is_rejected: bool = False

@@ -1,10 +1,10 @@
-"""What further_questions.sh has found out about large packets, NodePorts and the forwarders of DNS."""
+"""What further_requests.sh has found out about large packets, NodePorts and the forwarders of DNS."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
 
-__all__ = ["Forwarder", "Further", "NodePort", "PortTrial", "Sizing"]
+__all__ = ["Forwarder", "Further", "NodePort", "PortAttempt", "Sizing"]
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ class NodePort:
 
 
 @dataclass(frozen=True)
-class PortTrial:
+class PortAttempt:
     """A connection from one node to a NodePort of another."""
 
     host: str
@@ -53,7 +53,7 @@ class PortTrial:
     outcome: str = ""
     # The network policy that may forbid the connection, or another reason why its failure may be wanted.
     policy: str = ""
-    excuse: str = ""
+    excuse: str = ""  # evidence archives store it under this name
     # The failure has outlasted several patient attempts. None if these were not made.
     is_confirmed: bool | None = None
 
@@ -79,5 +79,5 @@ class Further:
     """The further answers of one node."""
 
     sizes: tuple[Sizing, ...] = ()
-    ports: tuple[PortTrial, ...] = ()
+    ports: tuple[PortAttempt, ...] = ()
     forwarders: tuple[Forwarder, ...] = ()

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ..lists import Listed, read_lists, why_unread
-from .questions import CANARY, Services
+from .pod_requests import CANARY, Services
 
 __all__ = ["POLICIES", "Listing", "Place", "RunningPod", "Surroundings", "parse", "paths", "referred", "with_referred"]
 
@@ -140,9 +140,9 @@ def referred(listed: Listing) -> list[str]:
     return [_NAMESPACES, _APISERVERS, _DNS_PODS] if listed.policies else []
 
 
-def with_referred(listed: Listing, asked: list[str], text: str) -> Listing:
+def with_referred(listed: Listing, results: list[str], text: str) -> Listing:
     """Add the answer to the paths that `referred` has returned."""
-    lists = dict(zip(asked, read_lists(text, len(asked)), strict=False))
+    lists = dict(zip(results, read_lists(text, len(results)), strict=False))
 
     def of(part: str) -> list[dict[str, Any]]:
         return [row for path, each in lists.items() if part in path for row in _rows(each)]

@@ -85,12 +85,12 @@ class CrowdedDirectory:
 
 @dataclass(frozen=True)
 class Freeable:
-    """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
+    """What one cleanup level (see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
     # package | rotated | journal | container | recent | system | coredump | record | security | archive (a rotated
     # security log) | mail, or "unfinished" if the search took too long
-    rung: str
+    rung: str  # the cleanup level; evidence archives store it under this name
     files: int
     # bytes
     size: int

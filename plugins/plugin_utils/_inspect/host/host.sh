@@ -170,20 +170,20 @@ kr_host_full() {
   local rows lister
   kr_progress
   kr_audit_log
-  rows=$(kr_ladder "$1" 8) # a repair frees only what this search finds
+  rows=$(kr_freeable "$1" 8) # a repair frees only what this search finds
   kr_progress
-  for lister in kr_ladder_oldest kr_ladder_largest; do printf '%s\n' "$rows" | "$lister" "$1"; done |
+  for lister in kr_freeable_oldest kr_freeable_largest; do printf '%s\n' "$rows" | "$lister" "$1"; done |
     awk '{ print "val\tcandidate\t" $0 }'
   printf '%s\n' "$rows" | awk -F '\t' -v mount="$1" '
     NF { count[$1]++; sum[$1] += $2 }
-    END { for (rung in count) printf "val\tfreeable\t%s %d %.0f %s\n", rung, count[rung], sum[rung], mount }'
+    END { for (level in count) printf "val\tfreeable\t%s %d %.0f %s\n", level, count[level], sum[level], mount }'
   kr_mounts_find 2 "$1" -type f -size +40960 -exec stat -c '%b %n' {} + 2>/dev/null | sort -rn | head -n 12 |
     awk '{ size = $1 * 512; sub(/^[0-9]+ /, ""); gsub(/\t/, " "); printf "val\teater\t%.0f %s\n", size, $0 }'
 }
 
 # kr_host_inodes MOUNT: report the mail queues that could be archived, and the directories with the most files.
 kr_host_inodes() {
-  kr_ladder_mail "$1" 2 | awk -F '\t' -v mount="$1" '{ printf "val\tfreeable\t%s %d 0 %s\n", $1, $2, mount }'
+  kr_freeable_mail "$1" 2 | awk -F '\t' -v mount="$1" '{ printf "val\tfreeable\t%s %d 0 %s\n", $1, $2, mount }'
   # awk counts, because sort would want a temporary file for so many lines.
   kr_mounts_find 3 "$1" -type f -print 2>/dev/null | awk '{ sub(/\/[^\/]*$/, ""); count[$0]++ }
     END {

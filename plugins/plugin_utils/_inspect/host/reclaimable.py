@@ -20,7 +20,7 @@ class Candidate:
     mount: str
     path: str
     # See Freeable.
-    rung: str = "system"
+    rung: str = "system"  # the cleanup level; evidence archives store it under this name
     # NAME[PID] of a program that has the file open and is no logger.
     holder: str = ""
     # epoch seconds of the last write
@@ -33,7 +33,7 @@ class Candidate:
 
 
 def candidates(lines: Iterable[str]) -> tuple[Candidate, ...]:
-    """Parse the lines of kr_ladder_oldest and kr_ladder_largest, the largest file first. A later line wins."""
+    """Parse the lines of kr_freeable_oldest and kr_freeable_largest, the largest file first. A later line wins."""
     found = {
         row[6]: Candidate(int(row[2]), row[5], row[6], row[1], row[4].removeprefix("-"), int(row[3]))
         for row in map(_ROW.fullmatch, lines)

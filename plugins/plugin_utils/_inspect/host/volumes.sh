@@ -105,7 +105,7 @@ kr_volumes_stored() {
 }
 
 # kr_volumes_real PATH: report where the links in the path lead, even if that does not exist. Stop at an automount,
-# which a look would mount, and at a mount that does not answer.
+# which an access would mount, and at a mount that does not answer.
 # Sets KR_REAL_PATH to the part that it has resolved, and KR_UNRESOLVED to the rest.
 kr_volumes_real() {
   local links part

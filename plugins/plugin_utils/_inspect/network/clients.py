@@ -10,7 +10,7 @@ from ..edits import history
 from ..edits.history import ConfigFile
 from ..records import Section
 
-__all__ = ["Balancer", "ClientFacts", "PodResolver", "Resolved", "Trial", "parse"]
+__all__ = ["Balancer", "ClientFacts", "PodResolver", "RequestAttempt", "Resolved", "parse"]
 
 # "closed": a connection was made, but no TLS server answered on it. "unknown": curl failed for a reason of its own.
 Result = Literal["answers", "untrusted", "closed", "refused", "silent", "unresolved", "unknown"]
@@ -18,7 +18,7 @@ _BY_EXIT_CODE: dict[int, Result] = {0: "answers", 5: "unresolved", 6: "unresolve
 _OF_THE_NETWORK = (7, 28, 35, 52, 55, 56, 97)
 
 
-class Trial(NamedTuple):
+class RequestAttempt(NamedTuple):
     """How far one request got."""
 
     result: Result
@@ -71,9 +71,9 @@ class ClientFacts:
     ports: tuple[int, ...] = ()
     balancers: tuple[Balancer, ...] = ()
     pods: tuple[PodResolver, ...] = ()
-    # Index of a connection -> its trial without a proxy, and through the client's proxy.
-    direct: dict[int, Trial] = field(default_factory=dict)
-    proxied: dict[int, Trial] = field(default_factory=dict)
+    # Index of a connection -> its attempt without a proxy, and through the client's proxy.
+    direct: dict[int, RequestAttempt] = field(default_factory=dict)
+    proxied: dict[int, RequestAttempt] = field(default_factory=dict)
 
 
 def parse(section: Section) -> ClientFacts:
@@ -95,17 +95,17 @@ def parse(section: Section) -> ClientFacts:
         ports=tuple(map(int, re.findall(r"(\d+)=", section.value("ports")))),
         balancers=tuple(balancers),
         pods=tuple(PodResolver(*row) for row in map(str.split, section.all("pod")) if len(row) == 3),
-        direct=_trials(section, "direct."),
-        proxied=_trials(section, "proxied."),
+        direct=_attempts(section, "direct."),
+        proxied=_attempts(section, "proxied."),
     )
 
 
-def _trials(section: Section, prefix: str) -> dict[int, Trial]:
+def _attempts(section: Section, prefix: str) -> dict[int, RequestAttempt]:
     """Parse the records "EXIT-CODE HOW ERROR" whose keys are the prefix and an index."""
     found = {}
     for key in (key for key in section.values if key.startswith(prefix)):
         code, how, said = section.value(key).split(" ", 2)
         failed: Result = "closed" if how == "connected" else "refused" if how == "refused" else "silent"
         result = failed if int(code) in _OF_THE_NETWORK else _BY_EXIT_CODE.get(int(code), "unknown")
-        found[int(key.removeprefix(prefix))] = Trial(result, said)
+        found[int(key.removeprefix(prefix))] = RequestAttempt(result, said)
     return found

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Section clients of the second look: read what the client of each connection in KR_SET_CONNECTIONS (see traces.py)
+# Section clients of the follow-up read: read what the client of each connection in KR_SET_CONNECTIONS (see traces.py)
 # meets outside the kernel. Needs changes.sh and balancers.sh.
 
 # kr_client_file FORM PATH: report a file of KR_COMPONENT, if it exists.
@@ -104,9 +104,9 @@ kr_excerpted() {
   kr_body "$@" "$1"
 }
 
-# kr_trial KEY CA URL [PROXY]: make one request without a credential, and report curl's exit code and its error. The
+# kr_attempt KEY CA URL [PROXY]: make one request without a credential, and report curl's exit code and its error. The
 # proxy may have a password, so curl gets it in a variable, and its error is not reported.
-kr_trial() (
+kr_attempt() (
   unset all_proxy ALL_PROXY HTTPS_PROXY no_proxy NO_PROXY
   export https_proxy="${4:-}"
   talk=$(curl -q -gsSv -m $((4 * KR_FACTOR)) --cacert "$2" -o /dev/null "$3" 2>&1)
@@ -119,16 +119,16 @@ kr_trial() (
   kr_val "$1" "$ended $how ${talk#*") "}"
 )
 
-# kr_trials INDEX CLIENT HOST PORT: in the background, try the server directly, and through the client's proxy.
-kr_trials() {
+# kr_attempts INDEX CLIENT HOST PORT: in the background, try the server directly, and through the client's proxy.
+kr_attempts() {
   local url ca pid proxy
   kr_have curl || return 0
   kr_setting authentication.x509.clientCAFile client-ca-file "$KR_PKI/ca.crt"
   url=https://$(kr_host "$3"):$4/healthz ca=$KR_PICK
-  kr_trial "direct.$1" "$ca" "$url" &
+  kr_attempt "direct.$1" "$ca" "$url" &
   pid=$(kr_own_process "$2") || return 0
   proxy=$(tr '\000' '\n' <"/proc/$pid/environ" | grep -E '^(HTTPS_PROXY|https_proxy)=.' | kr_sort | head -n 1)
-  [ -z "$proxy" ] || kr_trial "proxied.$1" "$ca" "$url" "${proxy#*=}" &
+  [ -z "$proxy" ] || kr_attempt "proxied.$1" "$ca" "$url" "${proxy#*=}" &
 }
 
 # kr_calico_session INDEX END ADDRESS PORT: have BGP or Typha tried, unless the node has such a session. BIRD would take
@@ -142,7 +142,7 @@ kr_calico_session() {
     from:*) case $KR_FAR in *:1561' '*) return 0 ;; esac ;;
     *) return 0 ;;
   esac
-  KR_TRIALS="$KR_TRIALS$1 calico-node $3 $4$NL"
+  KR_ATTEMPTS="$KR_ATTEMPTS$1 calico-node $3 $4$NL"
 }
 
 # kr_follow ROW: read what concerns this node of one connection.
@@ -157,13 +157,13 @@ kr_follow() {
   [ "$3" != pod ] || return 0
   KR_HAS_COMPONENT=yes server_at=$7
   case $9 in - | *.svc) ;; *) kr_client_name "$9"; server_at=$9 ;; esac
-  [ "$2" != from ] || [ "$server_at" = - ] || KR_TRIALS="$KR_TRIALS$1 $3 $server_at $8$NL"
+  [ "$2" != from ] || [ "$server_at" = - ] || KR_ATTEMPTS="$KR_ATTEMPTS$1 $3 $server_at $8$NL"
   kr_progress
 }
 
 kr_section_clients() {
   local number program host port
-  KR_SUMMED='' KR_CLIENTS=' ' KR_NAMES=' ' KR_TRIALS='' KR_HAS_COMPONENT=''
+  KR_SUMMED='' KR_CLIENTS=' ' KR_NAMES=' ' KR_ATTEMPTS='' KR_HAS_COMPONENT=''
   kr_each_line "${KR_SET_CONNECTIONS:-}" kr_follow
   if [ -n "$KR_HAS_COMPONENT" ]; then
     KR_COMPONENT=hosts
@@ -172,8 +172,8 @@ kr_section_clients() {
     kr_val ports "$KR_PORTS"
     kr_balancers
   fi
-  printf %s "$KR_TRIALS" | {
-    while read -r number program host port; do kr_trials "$number" "$program" "$host" "$port"; done
+  printf %s "$KR_ATTEMPTS" | {
+    while read -r number program host port; do kr_attempts "$number" "$program" "$host" "$port"; done
     wait
   }
   kr_config_stamps

@@ -51,7 +51,7 @@ kr_resolved() {
 }
 
 # kr_unreached ADDRESS PORT: try to connect, and report how that failed. Send plain HTTP, so that every TLS server
-# closes the connection at once. Wait one second: that is long between nodes, and each look spends it on a dead node.
+# closes the connection at once. Wait one second: that is long between nodes, and each probe spends it on a dead node.
 kr_unreached() {
   local tried
   ! kr_talks "$1" "$2" || return 0

@@ -1,4 +1,4 @@
-"""Facts of the second look at failed connections. Only their ends and one working peer get that look."""
+"""Facts of the follow-up read of failed connections. Only their ends and one working peer are read."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Connection:
     # For a pod: a process in its network namespace, and its address.
     pid: int = 0
     source: str = ""
-    # The function of the cluster that fails with this connection, if any.
+    # The health test that fails with this connection, if any.
     function: str = ""
     # How the connection failed; empty if it works.
     error: str = field(default="", compare=False)
@@ -61,7 +61,7 @@ class Traces:
     packets: packets_facts.Dumps | None = None
 
 
-# The sections of this look. Each has a field of Traces with its name, and a time limit in probe_script.SECOND.
+# The sections of this read. Each has a field of Traces with its name, and a time limit in probe_script.SECOND.
 PARSERS: dict[str, Callable[[Section], object]] = {"clients": parse_clients, "packets": packets_facts.parse}
 
 

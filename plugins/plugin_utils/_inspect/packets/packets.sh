@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Dump what the kernel consults for a packet. Only the second look runs this section; section boot uses parts.
+# Dump what the kernel consults for a packet. Only the follow-up read runs this section; section boot uses parts.
 
 # kr_dump NAME COMMAND…: report the command's output and, as its last line, its status. A missing program has none.
 kr_dump() {

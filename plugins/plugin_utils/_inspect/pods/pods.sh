@@ -89,7 +89,7 @@ kr_pods_tenants() (
     "/api/v1/pods?includeObject=Object&resourceVersion=0&fieldSelector=spec.nodeName%3D$KR_PICK" | kr_rows tenant
 )
 
-# kr_audit_log: set KR_ARG_AUDIT, for kr_ladder, to the path of kube-apiserver's audit log on this node, or to "-".
+# kr_audit_log: set KR_ARG_AUDIT, for kr_freeable, to the path of kube-apiserver's audit log on this node, or to "-".
 kr_audit_log() {
   kr_pick "$APISERVER_TEXT" audit-log-path
   case $KR_PICK in
@@ -101,7 +101,7 @@ kr_audit_log() {
   esac
 }
 
-# kr_pods_overgrown: print the largest logs that are still written, on the kubelet's file system (kr_ladder_largest).
+# kr_pods_overgrown: print the largest logs that are still written, on the kubelet's file system (kr_freeable_largest).
 # Under pressure the kubelet deletes images, so the disk may not look full while the cause is still there.
 kr_pods_overgrown() {
   local mount
@@ -109,7 +109,7 @@ kr_pods_overgrown() {
   # The kubelet may bind its directory onto itself, so devices are compared, and not mount points.
   mount=$(kr_limit 2 df -P "$KR_PICK" /var/log | awk 'NR == 3 && $1 == device { print $6 } { device = $1 }')
   kr_audit_log
-  kr_ladder "$mount" 3 | awk -F '\t' '$1 ~ /container|system|security/' | kr_ladder_largest "$mount"
+  kr_freeable "$mount" 3 | awk -F '\t' '$1 ~ /container|system|security/' | kr_freeable_largest "$mount"
 }
 
 # kr_pods_log NOW: print the recent start errors of the running kubelet only: a repair of the cause restarts it.

@@ -1,4 +1,4 @@
-"""List every kind of object through the API server of a backup's trial, which thereby decrypts and decodes them all."""
+"""List every kind of object through the API server of a test restore, which thereby decrypts and decodes them all."""
 
 from __future__ import annotations
 
@@ -9,9 +9,9 @@ from typing import Any
 
 from ..._transport.waiting import wait
 
-__all__ = ["Ask", "Listed", "TrialFailed", "list_all"]
+__all__ = ["Ask", "Listed", "RestoreTestFailed", "list_all"]
 
-# Runs backup_trial.sh with these arguments, and returns its values. Raises TrialFailed.
+# Runs backup_test_restore.sh with these arguments, and returns its values. Raises RestoreTestFailed.
 Ask = Callable[[dict[str, object]], dict[str, str]]
 
 _SERVICES = "/apis/apiregistration.k8s.io/v1/apiservices"
@@ -21,8 +21,8 @@ _NO_CONVERSION = '{"spec":{"conversion":{"strategy":"None","webhook":null}}}'
 _SETTLES = 10  # seconds in which the API server takes up its custom resources, or a change of one
 
 
-class TrialFailed(Exception):
-    """A part of the trial has failed; the message says why."""
+class RestoreTestFailed(Exception):
+    """A part of the test restore has failed; the message says why."""
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ def list_all(ask: Ask) -> dict[str, Listed]:
     failed = [name for name, listed in found.items() if listed.why and "." in name]
     definitions = _lists(ask, [f"{_DEFINITIONS}/{name}" for name in failed])
     if custom := [name for name, definition in zip(failed, definitions, strict=True) if not definition.why]:
-        # No webhook can answer in the trial. So its copy does without them, and serves each object as it is stored.
+        # No webhook can answer in the test restore. So its copy does without them, and serves objects as stored.
         ask({"do": "change", "method": "DELETE", "paths": _WEBHOOKS})
 
         def attempt() -> str:
@@ -75,7 +75,7 @@ def _kinds(ask: Ask) -> dict[str, str]:
 
 
 def _discovered(ask: Ask, paths: Sequence[str]) -> list[tuple[Any, ...]]:
-    """Return the documents at each path. Raise TrialFailed if one stays unavailable."""
+    """Return the documents at each path. Raise RestoreTestFailed if one stays unavailable."""
     found: list[Listed] = []
 
     def attempt() -> str:
@@ -83,7 +83,7 @@ def _discovered(ask: Ask, paths: Sequence[str]) -> list[tuple[Any, ...]]:
         return next((f"{path}: {listed.why}" for path, listed in zip(paths, found, strict=True) if listed.why), "")
 
     if why := wait(_SETTLES, attempt):
-        raise TrialFailed(f"it does not say which kinds it has ({why})")
+        raise RestoreTestFailed(f"it does not say which kinds it has ({why})")
     return [listed.rows for listed in found]
 
 

@@ -12,7 +12,7 @@ from typing import Any
 
 from ansible.errors import AnsibleError
 
-from ..._actions.look import look
+from ..._actions.inspection import inspect_hosts
 from ..._actions.step_base import StepBase
 from ..._backup.archive import Contents, packing
 from ..._backup.errors import BackupError
@@ -39,7 +39,7 @@ from ..._repair.transfer.machines import Files, read_machines
 from ..._repair.work import StepRefused
 from ...model import Cluster, Node
 from .backup_place import kept_place
-from .backup_trial import Stage, proof_of, runs_apiserver, stage_for
+from .backup_test_restore import Stage, proof_of, runs_apiserver, stage_for
 
 __all__ = ["Made", "compare_members", "disagreement", "make", "note_on_nodes", "source_of"]
 
@@ -61,7 +61,7 @@ def compare_members(work: StepBase) -> Cluster:
     for __ in range(_COMPARISONS):
         if why_not_compared(cluster):
             hosts = [node.name for node in quorum_members(cluster)]
-            look(work, hosts, {**work.variables, "kuberevive_etcd_compare": True}, ("etcd",))
+            inspect_hosts(work, hosts, {**work.variables, "kuberevive_etcd_compare": True}, ("etcd",))
             cluster = work.cluster_known()
     return cluster
 
@@ -101,7 +101,7 @@ def disagreement(cluster: Cluster, source: Node) -> str:
 
 
 def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], with_images: bool) -> Made:
-    """Make a backup, try it out and store it, even if the trial fails.
+    """Make a backup, try it out and store it, even if the test restore fails.
 
     Raises BackupError, AnsibleError, StepRefused or Refuse, and then leaves no archive.
     """
@@ -153,7 +153,7 @@ def make(work: StepBase, cluster: Cluster, store: Store, recipients: list[Any], 
 def _tried(
     work: StepBase, stage: Stage, snapshot: Source, machines: Sequence[Machine], contents: Contents, prefix: str
 ) -> Proof:
-    """Bring the snapshot to the host of the trial, and try the backup there."""
+    """Bring the snapshot to the host of the test restore, and try the backup there."""
     try:
         if stage.host != snapshot.host:
             transfer(work, snapshot, snapshot.path, stage.host)

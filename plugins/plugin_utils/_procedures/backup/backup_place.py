@@ -1,4 +1,4 @@
-"""The directory in which a backup works on a node. The node removes it, and ends the trial, when we are gone."""
+"""The directory in which a backup works on a node. The node removes it, and ends the test restore, when we are gone."""
 
 from __future__ import annotations
 

@@ -4,14 +4,14 @@
 # end    removes it
 # keep   waits for other backups, begins, and ends as soon as the controller's lines on descriptor 5 end or stall
 # ready  says whether keep has begun
-# stop   ends the trial's API server, or with KR_ARG_ALL the whole trial (backup_trial.sh)
+# stop   ends the test restore's API server, or with KR_ARG_ALL the whole test restore (backup_test_restore.sh)
 # note   remembers the last proven backup, KR_ARG_LAST, for later diagnoses
 # Writes only: below /var/lib/kuberevive.
 # shellcheck disable=SC2034 # lib.sh reads it
 # Needs: etcd_tools.sh
 # Requires: do
 # Optional: all last place
-KR_NO_JOURNAL=1 KR_TRIAL=${KR_ARG_PLACE:-}/trial
+KR_NO_JOURNAL=1 KR_TEST_DIR=${KR_ARG_PLACE:-}/trial
 
 kr_work_home() {
   mkdir -p /var/lib/kuberevive && chmod 700 /var/lib/kuberevive && kr_private /var/lib/kuberevive ||
@@ -20,7 +20,7 @@ kr_work_home() {
 
 # kr_work_remove PLACE. A script whose controller is gone may still create a file during the first attempt.
 kr_work_remove() {
-  kr_remove_trial "$1/trial"
+  kr_remove_test "$1/trial"
   rm -rf "$1" 2>/dev/null || rm -rf "$1"
 }
 
@@ -33,17 +33,17 @@ kr_work_begin() {
 
 kr_work_end() { kr_work_remove "$KR_ARG_PLACE"; }
 
-kr_work_has_ended() { [ ! -e "$KR_TRIAL/$1.runs" ]; }
+kr_work_has_ended() { [ ! -e "$KR_TEST_DIR/$1.runs" ]; }
 
-# kr_work_halt NAME…: have these processes of the trial killed, and wait for that.
+# kr_work_halt NAME…: have these processes of the test restore killed, and wait for that.
 kr_work_halt() {
   local name
-  for name; do rm -f "$KR_TRIAL/$name.wanted"; done
+  for name; do rm -f "$KR_TEST_DIR/$name.wanted"; done
   for name; do kr_wait 10 "the end of the test restore's $name" kr_work_has_ended "$name"; done
 }
 
 kr_work_stop() {
-  if [ -z "${KR_ARG_ALL:-}" ]; then kr_work_halt api; else kr_work_halt api etcd; kr_remove_trial "$KR_TRIAL"; fi
+  if [ -z "${KR_ARG_ALL:-}" ]; then kr_work_halt api; else kr_work_halt api etcd; kr_remove_test "$KR_TEST_DIR"; fi
 }
 
 kr_work_leave() {

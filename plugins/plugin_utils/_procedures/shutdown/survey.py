@@ -10,7 +10,7 @@ from urllib.parse import parse_qs
 
 from ansible.errors import AnsibleError
 
-from ..._actions.look import overrides_of, run_probe
+from ..._actions.inspection import overrides_of, run_probe
 from ..._actions.step_base import StepBase
 from ..._inspect.probe_script import assemble
 from ..._run.groups import groups_of, roles_of

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ...model import Step
 from ..primitives.replace_pods.pod_replacement import Replacer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .addons_plan import FinishArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[FinishArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[FinishArgs]) -> Iterator[StepResult]:
     """Put the objects back first, so that new pods of kube-proxy read them."""
     yield work.outcome(work.pipe("addon_finish.sh", step.args), step.title)
     if "replaces" in step.args:

@@ -9,7 +9,7 @@ from ..._diagnose.pods.pod_choice import Scope, choose
 from ...model import Step
 from ..clients.etcd_client import did
 from ..primitives.replace_pods.pod_replacement import Replacer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .addon_follow_plan import FollowArgs
 
@@ -19,7 +19,7 @@ _FOLLOW = "addon_follow.sh"
 _SEARCH = "address_search.sh"
 
 
-def apply(work: Work, step: Step[FollowArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[FollowArgs]) -> Iterator[StepResult]:
     """Update ConfigMaps and tokens for the new CA or address, then replace the outdated pods.
 
     A mark for the pods replaces the marks of the change, and stays while any pod is postponed.
@@ -47,7 +47,7 @@ def apply(work: Work, step: Step[FollowArgs]) -> Iterator[Part]:
         yield from _unmark(work, step, marks)
 
 
-def _unmark(work: Work, step: Step[FollowArgs], marks: Mapping[str, list[str]]) -> Iterator[Part]:
+def _unmark(work: Work, step: Step[FollowArgs], marks: Mapping[str, list[str]]) -> Iterator[StepResult]:
     """Remove the marks of unfinished work from each host."""
     for host, paths in marks.items():
         yield work.outcome(work.pipe("mark.sh", {"finished": paths}, at=host), step.title)

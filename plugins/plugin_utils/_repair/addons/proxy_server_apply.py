@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from ...model import Step
 from ..primitives.replace_pods.pod_replacement import Replacer
 from ..primitives.replace_pods.replace_args import ReplaceArgs
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[ReplaceArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ReplaceArgs]) -> Iterator[StepResult]:
     """Change kube-proxy's server and replace its pods. The mark is removed last, so that addon_finish can resume."""
     answer = work.pipe("proxy_server.sh", step.args)
     yield work.outcome(answer, step.title)

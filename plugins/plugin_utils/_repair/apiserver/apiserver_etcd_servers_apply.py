@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ...model import Step
 from ..rbac.kubeadm_stored import edit_stored
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .etcd_servers_plan import ServersArgs, without_servers
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[ServersArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ServersArgs]) -> Iterator[StepResult]:
     """Change the node's manifest and, once its API server is ready again, the ConfigMap kubeadm-config."""
 
     def edit(old: str) -> str:

@@ -9,7 +9,7 @@ from functools import partial
 
 from ..._transport.waiting import scaled
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act, on_trial
 from ..trial_goal import Goal
 from ..work import Criterion, StepRefused, Work
@@ -23,20 +23,20 @@ _LOADING = 3  # seconds for the API servers to load a changed configuration
 _GOAL = Goal(absent=("apiserver.webhook_unavailable", "apiserver.admission_failing"))
 
 
-def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[StepResult]:
     """Call each webhook, and put its policy on trial if it answers. Refuse if none answers."""
     caller, noted = Caller(work, step.args["masters"]), dict(step.args["noted"])
     silent, failed = list[str](), list[str]()
 
-    def patch(path: str, body: str) -> Part:
+    def patch(path: str, body: str) -> StepResult:
         args = {**step.args["masters"][step.host], "paths": [path], "bodies": [body]}
         return work.outcome(work.pipe(_SCRIPTS, args), step.title)
 
-    def set_policy(webhook: IgnoredWebhook, policy: str, is_certain: bool = True) -> Iterator[Part]:
+    def set_policy(webhook: IgnoredWebhook, policy: str, is_certain: bool = True) -> Iterator[StepResult]:
         part = patch(webhook["path"], policy_patch([(webhook["place"], webhook["name"])], policy))
         yield part if part.failed else replace(part, lines=(f"set failurePolicy: {policy} for {webhook['name']}",))
 
-    def set_aside(webhook: IgnoredWebhook, is_aside: bool, is_certain: bool = True) -> Iterator[Part]:
+    def set_aside(webhook: IgnoredWebhook, is_aside: bool, is_certain: bool = True) -> Iterator[StepResult]:
         name = webhook["name"]
         part = patch(webhook["path"], selector_patch(webhook["place"], name, webhook["selector"], is_aside=is_aside))
         yield part if part.failed else replace(part, lines=(f"set {name} aside" if is_aside else f"put {name} back",))
@@ -65,7 +65,7 @@ def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
             yield patch(path, note_patch(noted[path]))
     if len(silent) == len(step.args["webhooks"]):
         raise StepRefused("no_answer", "; ".join(silent))
-    yield Part(lines=tuple(silent), failed="; ".join(failed))
+    yield StepResult(lines=tuple(silent), failed="; ".join(failed))
 
 
 def _await_loading() -> None:

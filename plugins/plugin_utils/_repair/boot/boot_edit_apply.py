@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from ...model import Step
 from ..primitives.put_file.put_back import LostFile, PutBack, put_back
 from ..primitives.put_file.sources import backup, copies
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .boot_plan import BootArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[BootArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[BootArgs]) -> Iterator[StepResult]:
     """Make all changes. A file that no node can give is only refused at the end."""
     args = step.args
     if args["changes"]:

@@ -17,13 +17,13 @@ from ..._inspect.etcd.etcd_content import SMALL
 from ..._inspect.etcd.etcd_gateway import Member, Reply
 from ..._transport.answer import Answer
 from ..._transport.waiting import for_size, scaled, wait
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 from .etcd_args import PeerArgs
 from .etcd_progress import EtcdProgress
 
-__all__ = ["CANARY", "EtcdClient", "PartFailed", "connection", "did", "snapshot", "snapshot_into"]
+__all__ = ["CANARY", "EtcdClient", "ScriptFailed", "connection", "did", "snapshot", "snapshot_into"]
 
 CANARY = "/kuberevive/canary"
 _LOCK = "/kuberevive/members"
@@ -34,8 +34,8 @@ _FRESH = "kuberevive_fresh_snapshot"
 _TTL = 180  # seconds after which the lock of an interrupted run expires
 
 
-class PartFailed(AnsibleError):
-    """A part of the step failed; the message says why."""
+class ScriptFailed(AnsibleError):
+    """A script of the step failed; the message says why."""
 
 
 class EtcdClient:
@@ -204,22 +204,22 @@ def connection(args: PeerArgs) -> dict[str, object]:
     return {k: v for k, v in args.items() if k in ("peer_endpoint", "peer_ca", "peer_cert", "peer_key")}
 
 
-def did(changed: bool, *lines: str) -> Part:
+def did(changed: bool, *lines: str) -> StepResult:
     """Build the result of a successful part, with lines for the report."""
-    return Part(changed, lines)
+    return StepResult(changed, lines)
 
 
-def snapshot(work: Work, args: PeerArgs) -> Part:
+def snapshot(work: Work, args: PeerArgs) -> StepResult:
     """Save a verified etcd snapshot on the peer, or reuse one of the last ten minutes."""
     saved = work.outcome(_saved(work, args, own=work.variable(_FRESH)), f"save an etcd snapshot on {args['peer']}")
     return replace(saved, changed=False)  # a backup is no change
 
 
 def snapshot_into(work: Work, args: PeerArgs, directory: str) -> str:
-    """Save a new snapshot in that directory of the peer, and return its path. Raises PartFailed."""
+    """Save a new snapshot in that directory of the peer, and return its path. Raises ScriptFailed."""
     answer = _saved(work, args, into=directory)
     if "snapshot" not in answer.values:
-        raise PartFailed(f"{args['peer']}: {answer.late or answer.why}")
+        raise ScriptFailed(f"{args['peer']}: {answer.late or answer.why}")
     return answer.values["snapshot"]
 
 

@@ -11,7 +11,7 @@ from ..work import Work
 
 __all__ = ["EtcdProgress"]
 
-_BETWEEN = 2  # seconds between two looks at the node
+_BETWEEN = 2  # seconds between two polls of the node
 _STEP = 16 << 20  # bytes; the database of a running member grows by less within a time limit
 
 

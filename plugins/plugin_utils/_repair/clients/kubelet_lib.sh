@@ -51,9 +51,9 @@ kr_new_kubelet() {
     kr_fail "the kubelet does not become healthy after its restart"
 }
 
-# kr_can_look ADDRESS:PORT: refuse if this node's openssl cannot connect to such an address. s_client knows IPv6 since
-# openssl 1.1, and in Red Hat's builds of 1.0; all of them take it in brackets.
-kr_can_look() {
+# kr_need_s_client ADDRESS:PORT: refuse if this node's openssl cannot connect to such an address. s_client knows IPv6
+# since openssl 1.1, and in Red Hat's builds of 1.0; all of them take it in brackets.
+kr_need_s_client() {
   local connects
   case $1 in '['*) ;; *) return 0 ;; esac
   connects="openssl on this node does not support IPv6 addresses (1.1 does)"

@@ -11,7 +11,7 @@ from ..._diagnose.settings.wrong_settings import CODE
 from ..._diagnose.workloads.pods import pods_of
 from ...model import Step
 from ..primitives.change_lines.change_files import change_files
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act
 from ..trial_criteria import findings_gone
 from ..trial_goal import Goal
@@ -23,7 +23,7 @@ __all__ = ["apply"]
 _SECONDS = 120  # for a pod to get a sandbox, to start, and to become ready
 
 
-def apply(work: Work, step: Step[CorrectArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[CorrectArgs]) -> Iterator[StepResult]:
     """Correct one setting after the other."""
     for change in step.args["changes"]:
         if change["pods"]:
@@ -36,7 +36,7 @@ def apply(work: Work, step: Step[CorrectArgs]) -> Iterator[Part]:
             return
 
 
-def _end_sandboxes(work: Work, step: Step[CorrectArgs], change: CorrectedSetting) -> Iterator[Part]:
+def _end_sandboxes(work: Work, step: Step[CorrectArgs], change: CorrectedSetting) -> Iterator[StepResult]:
     """Have the pods started anew on this node. An evicted pod might move to a node that is not corrected yet."""
     args = {**change["node"], "pods": change["pods"]}
     yield work.outcome(work.pipe("sandboxes_end.sh", args, 120), step.title)

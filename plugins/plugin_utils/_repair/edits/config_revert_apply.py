@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ...model import Step
 from ..primitives.change_lines.change_files import change_files
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial_criteria import findings_gone
 from ..work import Work
 from .config_revert_plan import RevertArgs
@@ -14,7 +14,7 @@ from .config_revert_plan import RevertArgs
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[RevertArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RevertArgs]) -> Iterator[StepResult]:
     """Take back the edits of one component after the other."""
     for each in step.args["components"]:
         # If the component worked before, its start proves nothing.

@@ -11,7 +11,7 @@ from ..._inspect.encryption.encryption import Candidate
 from ..._inspect.etcd.etcd_gateway import coded
 from ..clients.etcd_args import PeerArgs
 from ..clients.etcd_client import connection
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.archived import archived
 from ..transfer.keyring import Keyring, KeyringError, NoFile
 from ..work import StepRefused, Work
@@ -78,12 +78,12 @@ class EncryptionClient:
             except StepRefused as error:
                 raise KeyringError(str(error)) from None
 
-    def write(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
+    def write(self, args: PutArgs, what: str, content: bytes, title: str) -> StepResult:
         """Write the configuration on a master. what: its description for the operator; title: of the step."""
         at, sent = str(args.get("host") or ""), {**args, "what": what, "content": coded(content)}
         return self.work.outcome(self.work.pipe("encryption_config.sh", sent, at=at), title)
 
-    def put(self, args: PutArgs, what: str, content: bytes, title: str) -> Part:
+    def put(self, args: PutArgs, what: str, content: bytes, title: str) -> StepResult:
         """Write the configuration on a master and restart its kube-apiserver."""
         written = self.write(args, what, content, title)
         if written.failed:

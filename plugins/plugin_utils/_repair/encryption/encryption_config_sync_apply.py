@@ -8,7 +8,7 @@ from ..._inspect.encryption.encryption import Candidate
 from ...codec import from_plain
 from ...model import Step
 from ..clients.etcd_client import snapshot
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .encryption_client import EncryptionClient
 from .encryption_plan import SyncArgs
@@ -16,7 +16,7 @@ from .encryption_plan import SyncArgs
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[SyncArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[SyncArgs]) -> Iterator[StepResult]:
     """Save a snapshot, copy the proven configuration through memory only, and restart kube-apiserver."""
     args = step.args
     proven = from_plain(Candidate, args["proven"])

@@ -8,7 +8,7 @@ from ..._inspect.encryption.encryption import Candidate
 from ...codec import from_plain
 from ...model import Step
 from ..rbac.kubeadm_stored import keep_apiserver_flags
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .config_args import PutArgs
 from .encryption_client import EncryptionClient
@@ -17,7 +17,7 @@ from .encryption_flag_plan import FLAG, FlagArgs
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[FlagArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[FlagArgs]) -> Iterator[StepResult]:
     """Copy the configuration if the node lacks it, change the manifest, and then the ConfigMap kubeadm-config."""
     args, path = step.args, step.args["path"]
     if args["copied"]:
@@ -30,4 +30,4 @@ def apply(work: Work, step: Step[FlagArgs]) -> Iterator[Part]:
         volume = (FLAG, path) if args["is_mounted_anew"] else ("", "")
         yield keep_apiserver_flags(work, args, step.title, (), {FLAG: path}, volume)
     else:
-        yield Part.leaving(f"add --{FLAG} to kubeadm-config, or the next kubeadm upgrade drops that flag again")
+        yield StepResult.leaving(f"add --{FLAG} to kubeadm-config, or the next kubeadm upgrade drops that flag again")

@@ -22,7 +22,7 @@ from ..._inspect.encryption.encryption import Candidate, ConfigRefused, KeyRecor
 from ..._inspect.etcd import etcd_gateway
 from ...model import Step
 from ..clients.etcd_client import EtcdClient, did, snapshot
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.keyring import KeyringError
 from ..work import StepRefused, Work
 from .config_args import PutArgs
@@ -35,7 +35,7 @@ _BATCH = 200  # records that are rewritten between two lines of progress
 _PATIENCE = 1800  # seconds that such a batch may take
 
 
-def apply(work: Work, step: Step[RewriteArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RewriteArgs]) -> Iterator[StepResult]:
     """Save a snapshot and re-encrypt the records. Hide the text of unknown exceptions, which could contain a key."""
     yield snapshot(work, step.args)
     try:
@@ -62,7 +62,7 @@ class _Rewrite(EncryptionClient):
         self.opened: tuple[KeyRecords, ...] = ()
         self.todo: list[tuple[str, str]] = []  # (resource, name in etcd) that are encrypted with another key
 
-    def parts(self) -> Iterator[Part]:
+    def parts(self) -> Iterator[StepResult]:
         """Give all masters all keys, rewrite the records, then leave only the final key."""
         for place in self.places:
             self.fetch(place["host"], place["file"])
@@ -82,7 +82,9 @@ class _Rewrite(EncryptionClient):
             yield self._put(place, "the encryption configuration with the final key", content)
         yield self._read()  # a master may have written with its old key until it was restarted
         if self.todo:
-            yield Part(failed=f"{len(self.todo)} records were written with another key in the meantime; run again")
+            yield StepResult(
+                failed=f"{len(self.todo)} records were written with another key in the meantime; run again"
+            )
 
     def _document(self) -> Any:
         """Return the parsed encryption configuration that was selected as the base."""
@@ -90,7 +92,7 @@ class _Rewrite(EncryptionClient):
             raise ValueError("the final key has not been selected")
         return self.keyring.document(self.base.host, self.base.path)
 
-    def _read(self) -> Part:
+    def _read(self) -> StepResult:
         """Find the records that need the final key. Rewrite at once those that a wrong key decrypts by accident."""
         keys = self.keyring.keys()
         index = making.RecordIndex(keys)
@@ -145,7 +147,7 @@ class _Rewrite(EncryptionClient):
             raise NotRead(f"etcd on {self.args['peer']}: {reply.error}")
         return reply.data
 
-    def _rewrite(self) -> Part:
+    def _rewrite(self) -> StepResult:
         """Rewrite the pending records through the API, in batches, with progress lines."""
         place = next(p for p in self.places if p["host"] == self.args["peer"])
         began, done, failed = time.monotonic(), 0, []
@@ -159,10 +161,10 @@ class _Rewrite(EncryptionClient):
             rate = done / max(time.monotonic() - began, 0.001)
             self.work.say("apiserver", f"rewrote {done} of {len(self.todo)} records ({rate:.0f} per second)")
         if failed:
-            return Part(failed=f"{len(failed)} records could not be rewritten: {'; '.join(failed[:5])}")
+            return StepResult(failed=f"{len(failed)} records could not be rewritten: {'; '.join(failed[:5])}")
         return did(bool(done), *([f"rewrote {done} records through kube-apiserver"] if done else []))
 
-    def _put(self, place: PutArgs, what: str, content: bytes) -> Part:
+    def _put(self, place: PutArgs, what: str, content: bytes) -> StepResult:
         """Write a configuration on one master and restart its API server. Prefix the report's lines with the host."""
         done = self.put(place, what, content, self.title)
         lines = [*done.lines, *([f"the old file is in {done.backup}"] if done.backup else [])]

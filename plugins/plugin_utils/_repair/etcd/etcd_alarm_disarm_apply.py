@@ -7,15 +7,15 @@ from collections.abc import Iterator
 from ..._inspect.etcd.etcd_gateway import difference, unproven
 from ..._transport.waiting import wait
 from ...model import Step
-from ..clients.etcd_client import EtcdClient, PartFailed, did
-from ..step_report import Part
+from ..clients.etcd_client import EtcdClient, ScriptFailed, did
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from .corrupt_alarm import DisarmArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[DisarmArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[DisarmArgs]) -> Iterator[StepResult]:
     """Compare the members' data, disarm the alarm through the step's peer, and wait until etcd serves reads."""
     etcd = EtcdClient(work, step.args)
     hashes = etcd.hashes(step.args["urls"], 0, etcd.db_size())
@@ -30,4 +30,4 @@ def apply(work: Work, step: Step[DisarmArgs]) -> Iterator[Part]:
     yield did(etcd.disarm("CORRUPT"), "disarmed the CORRUPT alarm")
     own = [step.args["peer_endpoint"]]
     if why := wait(30, lambda: etcd.why_unread(own)):
-        raise PartFailed(f"etcd still rejects requests: {why}")
+        raise ScriptFailed(f"etcd still rejects requests: {why}")

@@ -13,8 +13,8 @@ from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._transport.waiting import for_size, scaled, wait
 from ...model import Step
 from ..clients.etcd_args import PeerArgs
-from ..clients.etcd_client import EtcdClient, PartFailed, did
-from ..step_report import Part
+from ..clients.etcd_client import EtcdClient, ScriptFailed, did
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from .etcd_quota import ensure_room, higher_quota
 from .space_args import SpaceArgs
@@ -24,7 +24,7 @@ __all__ = ["apply"]
 _LONG = 300  # seconds: a member does not answer while it is defragmented
 
 
-def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[StepResult]:
     """Compact etcd, defragment each member, disarm the alarm, and verify a write. All parts are idempotent.
 
     A member that is down is skipped: it can only be replaced when writes are accepted again.
@@ -32,7 +32,7 @@ def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[Part]:
     etcd = EtcdClient(work, step.args)
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status"))
     if status is None:
-        raise PartFailed(f"the revision of etcd could not be read on {etcd.peer}")
+        raise ScriptFailed(f"the revision of etcd could not be read on {etcd.peer}")
     if status.has_alarm("CORRUPT"):  # etcd 3.4 stops enforcing both alarms when one is disarmed
         raise StepRefused("corrupt", "the CORRUPT alarm must be disarmed first")
     body = json.dumps({"revision": str(status.revision), "physical": True})
@@ -40,7 +40,7 @@ def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[Part]:
     work.say("etcd", f"compacting etcd ({status.db_size >> 20} MiB), for at most {scaled(limit)} s")
     compacted = etcd.ask_peer("/v3/kv/compaction", body, limit)
     if not compacted.ok and "has been compacted" not in compacted.error:
-        raise PartFailed(f"etcd could not be compacted: {compacted.why}")
+        raise ScriptFailed(f"etcd could not be compacted: {compacted.why}")
     yield did(compacted.ok, f"compacted etcd up to revision {status.revision}")
     for member in sorted(etcd.members(), key=lambda m: m.id == status.leader):
         name, url = member.name or member.id, list(member.client_urls[:1])
@@ -50,7 +50,7 @@ def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[Part]:
         if member.id in step.args["room"] and (
             why := wait(20, partial(_lacks, etcd, url, step.args["room"][member.id]))
         ):
-            raise PartFailed(f"not enough disk space to defragment etcd member {name}: {why}")
+            raise ScriptFailed(f"not enough disk space to defragment etcd member {name}: {why}")
         yield _defragment(etcd, name, url, step.args.get("members", {}).get(member.id))
     yield did(etcd.disarm("NOSPACE"), "disarmed the NOSPACE alarm")
     yield from ensure_room(etcd, step.args)
@@ -79,7 +79,7 @@ def _lacks(etcd: EtcdClient, url: list[str], room: int) -> str:
     return f"free {human(missing)} more for the new copy of its database"
 
 
-def _defragment(etcd: EtcdClient, name: str, url: list[str], own: PeerArgs | None) -> Part:
+def _defragment(etcd: EtcdClient, name: str, url: list[str], own: PeerArgs | None) -> StepResult:
     """Defragment one member. own is peer_args() of its node, or None if that is uninspected or outside --limit."""
     status = _status(etcd, url)
     if status is None:
@@ -94,10 +94,10 @@ def _defragment(etcd: EtcdClient, name: str, url: list[str], own: PeerArgs | Non
         part = etcd.work.outcome(said, f"on {own['peer']}")
         why, lines = part.failed or _why_not(said.values), part.lines
     if why:
-        raise PartFailed(f"etcd member {name} could not be defragmented: {why}")
+        raise ScriptFailed(f"etcd member {name} could not be defragmented: {why}")
     after = _status(etcd, url)
     if after is None:
-        raise PartFailed(f"etcd member {name} does not answer after it was defragmented: the others were left alone")
+        raise ScriptFailed(f"etcd member {name} does not answer after it was defragmented: the others were left alone")
     return did(True, f"defragmented etcd member {name}: {before} MiB, now {after.db_size >> 20} MiB", *lines)
 
 

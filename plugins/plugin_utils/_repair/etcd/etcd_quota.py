@@ -9,8 +9,8 @@ from ..._diagnose.common.sizes import human
 from ..._inspect.etcd import etcd_gateway as gateway
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
 from ..._transport.waiting import wait
-from ..clients.etcd_client import EtcdClient, PartFailed, did
-from ..step_report import Part
+from ..clients.etcd_client import EtcdClient, ScriptFailed, did
+from ..step_report import StepResult
 from .space_args import MemberManifest, SpaceArgs
 
 __all__ = ["ensure_room", "higher_quota"]
@@ -25,7 +25,7 @@ def higher_quota(quota: int, size: int) -> int:
     return next((each for each in _QUOTAS if each > quota and size < NEARLY_FULL * each), 0)
 
 
-def ensure_room(etcd: EtcdClient, args: SpaceArgs) -> Iterator[Part]:
+def ensure_room(etcd: EtcdClient, args: SpaceArgs) -> Iterator[StepResult]:
     """Verify after a compaction that etcd accepts writes and has room; if not, raise the quota or report that."""
     rejected = etcd.writes()
     status = gateway.status(etcd.ask_peer("/v3/maintenance/status", limit=_LONG))
@@ -41,25 +41,25 @@ def ensure_room(etcd: EtcdClient, args: SpaceArgs) -> Iterator[Part]:
     if quota:
         full += f", or allow {_RAISE} to raise the quota to {human(quota)}"
     if rejected:
-        yield Part(failed=f"etcd still rejects writes ({rejected}): {full}", consent=_RAISE if quota else "")
+        yield StepResult(failed=f"etcd still rejects writes ({rejected}): {full}", consent=_RAISE if quota else "")
     else:
         yield did(False, full)
 
 
-def _raise(etcd: EtcdClient, manifests: list[MemberManifest], quota: int, leader: str) -> Iterator[Part]:
+def _raise(etcd: EtcdClient, manifests: list[MemberManifest], quota: int, leader: str) -> Iterator[StepResult]:
     """Raise the quota of one member at a time, the leader last, and only while all members answer."""
     places = {url: (path, EtcdClient(etcd.work, peer)) for path, urls, peer in manifests for url in urls}
     found: list[tuple[str, str, EtcdClient]] = []
     for member in sorted(etcd.members(), key=lambda m: m.id == leader):
         place = next((places[url] for url in member.peer_urls if url in places), None)
         if place is None:
-            raise PartFailed(
+            raise ScriptFailed(
                 "the quota of etcd is full: raise --quota-backend-bytes manually, "
                 f"because {member.name or member.id} has no static pod manifest here"
             )
         found.append((member.id, *place))
     if why := wait(30, partial(_silent, found)):
-        raise PartFailed(
+        raise ScriptFailed(
             "the quota of etcd is full, and is only raised while all members answer, "
             f"because each is restarted for it: {why}"
         )
@@ -67,13 +67,13 @@ def _raise(etcd: EtcdClient, manifests: list[MemberManifest], quota: int, leader
         answer = etcd.work.pipe("etcd_quota.sh", {**own.args, "manifest": path, "quota": str(quota)}, at=own.peer)
         yield etcd.work.outcome(answer, f"raise the quota of etcd on {own.peer}")
         if why := wait(_LONG, partial(_silent, found), own.progress()):
-            raise PartFailed(
+            raise ScriptFailed(
                 f"not all etcd members answer after etcd on {own.peer} was restarted with its new quota; "
                 f"the others were left alone: {why}"
             )
     etcd.disarm("NOSPACE")
     if why := etcd.writes():
-        raise PartFailed(f"etcd still rejects writes: {why}")
+        raise ScriptFailed(f"etcd still rejects writes: {why}")
     where = "the ClusterConfiguration of kubeadm-config"
     yield did(
         False,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ..._inspect.etcd import etcd_gateway as gateway
 from ..._transport.waiting import scaled, wait
 from ..clients.etcd_args import PeerArgs
-from ..clients.etcd_client import EtcdClient, PartFailed
+from ..clients.etcd_client import EtcdClient, ScriptFailed
 from ..work import StepRefused, Work
 from .quorum_args import Quorum
 
@@ -13,11 +13,11 @@ __all__ = ["await_member", "keeps_quorum"]
 
 
 def await_member(work: Work, quorum: Quorum) -> None:
-    """Wait until the restarted member serves again. Raises PartFailed."""
+    """Wait until the restarted member serves again. Raises ScriptFailed."""
     progress = EtcdClient(work, quorum["own"]).progress()
     if wait(120, lambda: "" if _member(work, quorum["own"]) else "no answer", progress):
         stalled = f"has made no progress for {scaled(120)} s{progress.restarts}"
-        raise PartFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
+        raise ScriptFailed(f"etcd was restarted, but does not answer a linearizable read, and {stalled}")
 
 
 def keeps_quorum(work: Work, quorum: Quorum) -> bool:

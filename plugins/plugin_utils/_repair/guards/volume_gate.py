@@ -140,9 +140,9 @@ def _at_next_boot(step: _Step, cluster: Cluster) -> Iterator[_Danger]:
     The exception is the step that makes the boot mount them.
     """
     node, machine = step.node, machine_of(cluster, step.node.name)
-    mended = [own for finding in step.findings if finding.code == LOST for own in reported_by(finding, cluster)]
+    corrected = [own for finding in step.findings if finding.code == LOST for own in reported_by(finding, cluster)]
     for volume, difference in lost_volumes(machine) if machine else ():
-        if not (difference.corrections and difference in mended):
+        if not (difference.corrections and difference in corrected):
             yield _Danger(node, volume, difference.summary)
     yield from (_danger(node, wrong) for wrong in misplaced(cluster, node.name))
 

@@ -10,7 +10,7 @@ from ..._diagnose.edits.components import COMPONENTS_OF
 from ..._diagnose.holders.claims import is_still_denied
 from ..._diagnose.holders.taken import title_of
 from ...model import LAYERS, Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act, on_trial
 from ..trial_goal import Goal
 from ..work import Criterion, Work
@@ -22,7 +22,7 @@ __all__ = ["apply"]
 _UNIT_AGAIN, _POD_AGAIN, _START = 30, 330, 120
 
 
-def apply(work: Work, step: Step[HolderArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[HolderArgs]) -> Iterator[StepResult]:
     """Make one trial for each holder, so that a removal which has helped stays if another one does not help."""
     failures = []
     for args in step.args["removals"]:
@@ -33,8 +33,8 @@ def apply(work: Work, step: Step[HolderArgs]) -> Iterator[Part]:
         yield replace(part, failed="")
         if args["removal"] == "stop_unit" and not part.failed:
             start = shlex.join(("systemctl", "enable", "--now", args["target"]))
-            yield Part.leaving(f"if you need {args['target']}, give it another port, and then run: {start}")
-    yield Part(failed="; ".join(failures))
+            yield StepResult.leaving(f"if you need {args['target']}, give it another port, and then run: {start}")
+    yield StepResult(failed="; ".join(failures))
 
 
 @dataclass
@@ -74,16 +74,16 @@ class _Removal:
         __, resource = self.args["claims"][0]
         self.work.pipe("holder_remove.sh", self._args("await_user", resource=resource, seconds=seconds))
 
-    def _remove(self) -> Iterator[Part]:
+    def _remove(self) -> Iterator[StepResult]:
         answer = self.work.pipe("holder_remove.sh", self._args(self.args["removal"]))
         self.earlier = answer.values.get("earlier", "")
         yield self.work.outcome(answer, self.title)
 
-    def _take_back(self, is_certain: bool) -> Iterator[Part]:
+    def _take_back(self, is_certain: bool) -> Iterator[StepResult]:
         args = self._args(f"{self.args['removal']}_back", earlier=self.earlier)
         yield self.work.outcome(self.work.pipe("holder_remove.sh", args), self.title)
 
-    def _start_units(self) -> Iterator[Part]:
+    def _start_units(self) -> Iterator[StepResult]:
         if self.args["units"]:
             args = self._args("start_units", units=self.args["units"])
             yield self.work.outcome(self.work.pipe("holder_remove.sh", args), self.title)

@@ -90,7 +90,7 @@ class Need:
         return min(self.target, 2 * max(self.size // 50, _WRITABLE), _UNASKED)
 
     @property
-    def mails(self) -> int:
+    def mail_inodes(self) -> int:
         """Return the inodes that packing the mail queue frees."""
         return self._counted("mail") if self.of_inodes else 0
 
@@ -132,8 +132,8 @@ class Need:
         """Return how much these files take."""
         return sum(1 if self.of_inodes else file.size for file in files)
 
-    def _counted(self, rung: str) -> int:
-        return sum(kind.files for kind in self.host.freeable if (kind.mount, kind.rung) == (self.disk.mount, rung))
+    def _counted(self, level: str) -> int:
+        return sum(kind.files for kind in self.host.freeable if (kind.mount, kind.rung) == (self.disk.mount, level))
 
 
 @dataclass(frozen=True)
@@ -159,7 +159,7 @@ class Choice:
     @property
     def gain(self) -> int:
         """Return how much the step is expected to free."""
-        return self.need.mails + self.need.weight(pick.file for pick in self.picks if not pick.is_spare)
+        return self.need.mail_inodes + self.need.weight(pick.file for pick in self.picks if not pick.is_spare)
 
     @property
     def asked(self) -> tuple[Candidate, ...]:
@@ -216,7 +216,7 @@ def choose(need: Need, is_allowed: bool) -> Choice:
         )
     own = [_Group(need.pressing, 0), _Group([file for file in need.files if _is_own(file)], need.target)]
     for order in (own, [*own, *_order(need, need.target)]):
-        if (choice := _picked(need, order)).is_enough:
+        if (choice := _choose_files(need, order)).is_enough:
             return choice
     raise _in_vain(need, choice)
 
@@ -224,15 +224,15 @@ def choose(need: Need, is_allowed: bool) -> Choice:
 def _when_full(need: Need, is_allowed: bool) -> Choice:
     """Choose for a full disk. A question must not delay a repair that needs none, but a consent spares other files."""
     whole = list(_order(need, need.target))
-    choice = _weighed(_picked(need, whole, may_ask=is_allowed))
+    choice = _weighed(_choose_files(need, whole, may_ask=is_allowed))
     if is_allowed or not choice.is_large:
         if choice.is_enough:
             return choice
         if need.has_more and (choice.picks or need.of_inodes):
             return choice  # the next run lists further files
     usable = list(_order(need, need.usable))
-    lesser, asking = _picked(need, usable, may_ask=False), _weighed(_picked(need, whole))
-    for other in (lesser, asking if asking.is_enough else _picked(need, usable)):
+    lesser, asking = _choose_files(need, usable, may_ask=False), _weighed(_choose_files(need, whole))
+    for other in (lesser, asking if asking.is_enough else _choose_files(need, usable)):
         if other.picks and need.free + other.gain >= other.least:
             return other
     raise _in_vain(need, choice)
@@ -267,14 +267,14 @@ def _order(need: Need, target: int) -> Iterator[_Group]:
     yield _Group([series[0] for series in causes if series[0].is_live], ends, margin)
     yield _Group([file for file in files if _is_known(file)], target)
     yield _Group(sorted((file for series in causes for file in series), key=_by_age), ends, margin)
-    for rungs in (_HISTORY, ("system",), ("coredump",), ("record",), _SECURITY):
-        yield _Group([file for file in files if file.rung in rungs], ends, margin)
+    for levels in (_HISTORY, ("system",), ("coredump",), ("record",), _SECURITY):
+        yield _Group([file for file in files if file.rung in levels], ends, margin)
 
 
-def _picked(need: Need, order: Iterable[_Group], *, may_ask: bool = True) -> Choice:
+def _choose_files(need: Need, order: Iterable[_Group], *, may_ask: bool = True) -> Choice:
     """Take the files of each group until its room is reached."""
     picks: dict[str, Pick] = {}
-    free = need.free + need.mails
+    free = need.free + need.mail_inodes
     for files, until, margin in order:
         if until and free - need.owed >= until:
             continue

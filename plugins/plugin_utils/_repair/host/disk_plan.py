@@ -125,7 +125,7 @@ def _named(files: Sequence[Candidate]) -> str:
 
 def _packs_mail(need: Need) -> bool:
     """Tell whether the step packs the mail queue, which loses nothing: also if the probe had no time to count it."""
-    return need.of_inodes and (need.mails > 0 or need.is_unsearched)
+    return need.of_inodes and (need.mail_inodes > 0 or need.is_unsearched)
 
 
 def _wanted(choice: Choice) -> str:

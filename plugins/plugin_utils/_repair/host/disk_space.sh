@@ -6,7 +6,7 @@
 #   LEAST   nothing is deleted unless that can leave so much free
 #   ENOUGH  with less, the finding stays, and the step fails
 #   MAIL    the mail queue is packed unless so many inodes are free
-# KR_ARG_FILES has a line for each file, with tabs: WANT UNTIL BYTES WRITTEN RUNG PATH.
+# KR_ARG_FILES has a line for each file, with tabs: WANT UNTIL BYTES WRITTEN LEVEL PATH.
 #   WANT    the number of its line in KR_ARG_WANTS
 #   UNTIL   the file stays if so much is free by then; with 0, it goes in any case
 # KR_ARG_BLAMED lists the logs that the finding names as its cause: the step fails if any stays.
@@ -55,7 +55,7 @@ kr_empty() (
     { [ "$(readlink /proc/self/fd/8)" = "$KR_HERE/${1##*/}" ] && true >/proc/self/fd/8; } 8<"./${1##*/}"
 )
 
-# kr_take RUNG WRITTEN PATH: remove or empty PATH, or else fail. Set KR_VERB to what was done, or to the reason.
+# kr_take LEVEL WRITTEN PATH: remove or empty PATH, or else fail. Set KR_VERB to what was done, or to the reason.
 kr_take() {
   KR_VERB="it is no longer there"
   case $3 in
@@ -93,10 +93,10 @@ kr_planned() { printf '%s\n' "$KR_ARG_FILES" | awk -F '\t' -v want="$1" '$1 == w
 
 # kr_in_vain UNIT MOUNT LEAST <FILES: print why freeing all of them would not help, if so.
 kr_in_vain() {
-  local lacking held enough bytes rung file large
+  local lacking held enough bytes level file large
   lacking=$(($3 - $(kr_free_now "$1" "$2"))) held=
-  while IFS='	' read -r _ enough bytes _ rung file; do
-    case $rung in journal | record) large=0 ;; *) large=$((bytes >= KR_BIG)) ;; esac
+  while IFS='	' read -r _ enough bytes _ level file; do
+    case $level in journal | record) large=0 ;; *) large=$((bytes >= KR_BIG)) ;; esac
     if [ "$large" = 1 ] && kr_open_by "$file" other; then
       held=${held:-"; $KR_HOLDER has $file open"}
       if [ "$enough$3" = 00 ]; then
@@ -114,19 +114,19 @@ kr_in_vain() {
 
 # kr_walk UNIT MOUNT <FILES: free each file that is still needed. Ask df again whenever the sums should be enough.
 kr_walk() {
-  local now guessed small_bytes small_count last_rung spared skipped enough bytes written rung file
-  now=$(kr_free_now "$1" "$2") guessed='' small_bytes=0 small_count=0 last_rung='' spared=0 skipped=0
-  while IFS='	' read -r _ enough bytes written rung file; do
+  local now guessed small_bytes small_count last_level spared skipped enough bytes written level file
+  now=$(kr_free_now "$1" "$2") guessed='' small_bytes=0 small_count=0 last_level='' spared=0 skipped=0
+  while IFS='	' read -r _ enough bytes written level file; do
     if [ -n "$guessed" ] && [ "$now" -ge "$enough" ]; then now=$(kr_free_now "$1" "$2") guessed=; fi
     if [ "$enough" -gt 0 ] && [ "$now" -ge "$enough" ]; then
       spared=$((spared + 1))
       continue
     fi
-    if [ "$rung" != "$last_rung" ]; then
-      kr_small_line "$last_rung" "$small_count" "$small_bytes"
-      last_rung=$rung small_count=0 small_bytes=0
+    if [ "$level" != "$last_level" ]; then
+      kr_small_line "$last_level" "$small_count" "$small_bytes"
+      last_level=$level small_count=0 small_bytes=0
     fi
-    if ! kr_take "$rung" "$written" "$file"; then
+    if ! kr_take "$level" "$written" "$file"; then
       [ "$((skipped += 1))" -gt 10 ] || kr_note "not freed: $file, because $KR_VERB"
       continue
     fi
@@ -134,12 +134,12 @@ kr_walk() {
     guessed=yes
     kr_note_freed "$KR_VERB $file $bytes"
     if [ "$bytes" -ge "$KR_BIG" ]; then
-      kr_did "$KR_VERB $(kr_label "$rung") $file ($(kr_human "$bytes"))"
+      kr_did "$KR_VERB $(kr_label "$level") $file ($(kr_human "$bytes"))"
     else
       small_count=$((small_count + 1)) small_bytes=$((small_bytes + bytes))
     fi
   done
-  kr_small_line "$last_rung" "$small_count" "$small_bytes"
+  kr_small_line "$last_level" "$small_count" "$small_bytes"
   [ "$skipped" -le 10 ] || kr_note "not freed: $((skipped - 10)) more files of the plan"
   [ "$spared" -eq 0 ] || kr_note "kept $spared of the planned files, because $2 had enough room by then"
 }
@@ -172,7 +172,7 @@ kr_mail_to_disk() {
 # kr_pack_mail MOUNT: pack each mail queue into one archive in the run's backup. Remove only what the archive holds.
 kr_pack_mail() {
   local count how queue run_dir list tar lasting size
-  kr_ladder_mail "$1" 60 | while IFS='	' read -r _ count how queue; do
+  kr_freeable_mail "$1" 60 | while IFS='	' read -r _ count how queue; do
     [ "$how" = pack ] || continue
     run_dir=$(kr_backup_dir) || kr_fail "there is no place to archive $queue"
     mkdir -p "$run_dir/files${queue%/*}"
@@ -201,7 +201,7 @@ kr_pack_mail() {
   done || exit $?
 }
 
-# kr_small_line RUNG COUNT BYTES: report in one line the small files that were removed.
+# kr_small_line LEVEL COUNT BYTES: report in one line the small files that were removed.
 kr_small_line() {
   local kind
   if [ "$2" -gt 0 ]; then

@@ -31,14 +31,14 @@ from ..primitives.put_file.put_back import Find, LostFile, PutBack, Text, put_ba
 from ..primitives.put_file.sources import adapted_copies, backup, copies, planned_text
 from ..registry import Refuse
 from ..runtime.runtime_plan import ConfigArgs
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.archived import archived_manifest
 from ..work import StepRefused, Work
 
 __all__ = ["ROWS", "apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[StepResult]:
     """Put back the files that the row of the step's kind lists."""
     return put_back(work, step, ROWS[step.kind](step))
 
@@ -55,7 +55,7 @@ def _units(step: Step[UnitArgs]) -> PutBack:
             of_peers = adapted_copies(args["peers"], lambda peer, text: swapped(text, args["swaps"][peer]))
         return LostFile(path, (of_peers, backup), "cut" if path in args["cut"] else "", is_secret=True)
 
-    def before(work: Work) -> Iterator[Part]:
+    def before(work: Work) -> Iterator[StepResult]:
         for path, text in texts.items():
             need_present(work, path, named_in(text), DEFAULTS)
         if args.get("held"):  # with its settings back, etcd would start on a directory that may be empty
@@ -77,7 +77,7 @@ def _runtime_config(step: Step[ConfigArgs]) -> PutBack:
 def _kubelet_config(step: Step[KubeletConfigArgs]) -> PutBack:
     args = step.args
 
-    def before(work: Work) -> Iterator[Part]:
+    def before(work: Work) -> Iterator[StepResult]:
         need_present(work, args["path"], args["named"], args["origin"])
         return iter(())
 
@@ -148,7 +148,7 @@ def _named_files(step: Step[NamedFileArgs]) -> PutBack:
         sources = (copies(args["peers"]), backup)
         return LostFile(path, sources, "cut" if path in args["cut"] else "", is_secret=path in args["secret"])
 
-    def after(work: Work) -> Iterator[Part]:
+    def after(work: Work) -> Iterator[StepResult]:
         if args["restart"]:  # the kubelet would only try again after minutes
             yield work.outcome(work.pipe("kubelet_again.sh", {"healthz": args["healthz"]}), step.title)
 

@@ -15,14 +15,14 @@ from ..clients.etcd_progress import EtcdProgress
 from ..etcd.members.etcd_members import EtcdMembers, refuse_if_cloned
 from ..pki.renewal import renew
 from ..rbac.kubeadm_stored import edit_stored
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .address_move_plan import MOVE_SCRIPTS, MoveArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[MoveArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[MoveArgs]) -> Iterator[StepResult]:
     """Move the node to its new address.
 
     Each part can be repeated, and etcd's manifest is changed last: until then, the next run finds the old address.
@@ -40,7 +40,7 @@ def apply(work: Work, step: Step[MoveArgs]) -> Iterator[Part]:
     yield did(False, args["left"])
 
 
-def _with_quorum(work: Work, step: Step[MoveArgs], member: MemberArgs) -> Iterator[Part]:
+def _with_quorum(work: Work, step: Step[MoveArgs], member: MemberArgs) -> Iterator[StepResult]:
     """Move a node while the other members have a quorum: snapshot, certificates, member list, then the files."""
     etcd, args, admin = EtcdMembers(work, member), step.args, step.args["admin"]
     etcd.gate()
@@ -62,7 +62,7 @@ def _with_quorum(work: Work, step: Step[MoveArgs], member: MemberArgs) -> Iterat
         unread = (
             () if answer.done else (f"ConfigMaps and workloads were not searched for {args['from']}: {answer.why}",)
         )
-        yield Part(lines=(*answer.lines, *unread))
+        yield StepResult(lines=(*answer.lines, *unread))
 
 
 def _status(old: str, new: str, text: str) -> str:

@@ -7,23 +7,23 @@ from collections.abc import Iterator
 from ..._diagnose.network.failed import works
 from ...model import Step
 from ..primitives.change_lines.change_files import change_files
-from ..step_report import Part
+from ..step_report import StepResult
+from ..trial_additions import was_added_to_trial
 from ..trial_criteria import connections_work
-from ..trial_partners import was_partner
 from ..work import Work
 from .connection_plan import SettingArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[SettingArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[SettingArgs]) -> Iterator[StepResult]:
     """Change one file after the other. Stop if the partner of an earlier change has corrected the other files."""
     for number, each in enumerate(step.args["changes"]):
-        if number and was_partner(work, step):
+        if number and was_added_to_trial(work, step):
             return
         part = change_files(work, step, each, connections_work(work, [each["proof"]], works))
         yield part
         if part.failed:
             return
         if each["note"]:
-            yield Part(lines=(each["note"],))
+            yield StepResult(lines=(each["note"],))

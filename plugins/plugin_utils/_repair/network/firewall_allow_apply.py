@@ -10,9 +10,9 @@ from ..._diagnose.network.failed import fails_no_more
 from ..._diagnose.paths.paths import paths
 from ..._diagnose.views.connections import failed_ports
 from ...model import Cluster, Finding, Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act, on_trial
-from ..trial_criteria import connections_work, functions_work
+from ..trial_criteria import connections_work, health_tests_pass
 from ..trial_goal import Goal
 from ..work import Criterion, Work
 from .firewall_allow_plan import SCRIPTS, FirewallAllowArgs
@@ -23,17 +23,17 @@ __all__ = ["apply"]
 _PATIENCE = 90
 
 
-def apply(work: Work, step: Step[FirewallAllowArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[FirewallAllowArgs]) -> Iterator[StepResult]:
     """Run the commands, and take them back unless a failed connection is made then."""
     args = step.args
     # A run may have several such steps on a node, and each takes back only its own rules.
     notes = f".{zlib.crc32(str([*args['commands'], *args['first']]).encode()):08x}"
 
-    def allow() -> Iterator[Part]:
+    def allow() -> Iterator[StepResult]:
         given = {"commands": args["commands"], "first": args["first"], "notes": notes}
         yield work.outcome(work.pipe(SCRIPTS, given), step.title)
 
-    def take_back(is_certain: bool) -> Iterator[Part]:
+    def take_back(is_certain: bool) -> Iterator[StepResult]:
         yield work.outcome(work.pipe("firewall_close.sh", {"notes": notes}), step.title)
 
     if args["has_ports"]:
@@ -41,11 +41,11 @@ def apply(work: Work, step: Step[FirewallAllowArgs]) -> Iterator[Part]:
     elif args["connections"]:
         criterion = connections_work(work, args["connections"], fails_no_more)
     else:
-        criterion = functions_work(work, args["functions"])
+        criterion = health_tests_pass(work, args["functions"])
     part = on_trial(work, step, [Act(allow, take_back, "the new rules")], replace(criterion, seconds=_PATIENCE)).part
     yield part
     if part.changed and not part.failed:
-        yield Part(lines=tuple(args["caveats"]))
+        yield StepResult(lines=tuple(args["caveats"]))
 
 
 def _ports_answer(work: Work, host: str) -> Criterion:
@@ -56,7 +56,7 @@ def _ports_answer(work: Work, host: str) -> Criterion:
         """One connection is enough: etcd may have its quorum back through it."""
         if not before:
             return ""
-        work.look_again(sorted({client for client, __ in before}))
+        work.inspect_again(sorted({client for client, __ in before}))
         if before - _failing(work.cluster_known(), host):
             return ""
         return "{} still cannot connect to port {}, perhaps because of a firewall between the nodes".format(

@@ -12,9 +12,9 @@ from ..._diagnose.accepted import marked
 from ..._diagnose.common.grouping import grouped
 from ..._diagnose.network.hops import Path
 from ..._diagnose.packets.kernel_hops import world_of
-from ..._diagnose.packets.managers import Gates, judge_needs
+from ..._diagnose.packets.managers import Gates, evaluate_needs
 from ..._diagnose.packets.needs import addresses_of, caveats, needs_of, plugin_ports, port_needs
-from ..._diagnose.packets.openings import Openings, judge_openings
+from ..._diagnose.packets.openings import Openings, evaluate_openings
 from ..._diagnose.packets.trip import LOST
 from ..._diagnose.paths.paths import broken_at
 from ..._diagnose.views.connections import blocked, failed_ports, kubelets_tried
@@ -43,7 +43,7 @@ class FirewallAllowArgs(TypedDict):
     # Such commands for every tool, which open ports before all rules: see first_commands.
     first: list[str]
     # What proves the repair: a blocked port of the node; else host, client and server of a node's failed connections;
-    # else the functions that pods lack.
+    # else the health tests that fail for pods.
     has_ports: bool
     connections: list[list[str]]
     functions: list[str]
@@ -68,7 +68,7 @@ def _gates(cluster: Cluster, host: str) -> Gates:
     if kernel is None:
         return Gates()
     has_nftables = facts is not None and any((u.name, u.active) == ("nftables", "active") for u in facts.units)
-    return judge_needs(kernel, needs_of(cluster, host), has_nftables)
+    return evaluate_needs(kernel, needs_of(cluster, host), has_nftables)
 
 
 def _default_closes_port(cluster: Cluster, host: str) -> bool:
@@ -186,7 +186,7 @@ def _before_all_rules(cluster: Cluster, host: str) -> _Rules:
         return _Rules(obstacle="the nodes have no IPv4 addresses: open the ports by hand")
     tried = {(at, str(f.to.port)) for f in failed_ports(cluster, host) for at in addresses_of(cluster.node(f.by))}
     failed = {need for need in wanted if need.protocol == "tcp" and (need.source, need.port) in tried}
-    judged = judge_openings(kernel, wanted, failed) if kernel else Openings(tuple(wanted), (), ())
+    judged = evaluate_openings(kernel, wanted, failed) if kernel else Openings(tuple(wanted), (), ())
     if not set(judged.opened) & (failed or set(wanted)):
         kept = "; ".join(judged.kept)
         return _Rules(obstacle=f"change this rule yourself, because it is meant to keep nodes out: {kept}")

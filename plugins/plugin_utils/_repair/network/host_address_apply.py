@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .host_address_plan import AddressArgs
 
@@ -14,7 +14,7 @@ __all__ = ["apply"]
 _SCRIPT = "host_address.sh"
 
 
-def apply(work: Work, step: Step[AddressArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[AddressArgs]) -> Iterator[StepResult]:
     """Check from the other control plane nodes that the address is free, then let the node check again and add it."""
     for host in step.args["askers"]:
         yield work.outcome(work.pipe(_SCRIPT, {**step.args, "do": "ask"}, 60, at=host), f"{step.title}: {host}")

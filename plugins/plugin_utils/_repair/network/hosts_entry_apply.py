@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from .endpoint_plan import HostsEntryArgs
 
@@ -16,7 +16,7 @@ __all__ = ["apply"]
 _SCRIPT = "hosts_entry.sh"
 
 
-def apply(work: Work, step: Step[HostsEntryArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[HostsEntryArgs]) -> Iterator[StepResult]:
     """Add the name to /etc/hosts. If the plan has no address, read the address from other nodes' /etc/hosts.
 
     Kubelets of control plane nodes may not use the name, so that the inspection has not resolved it there.

@@ -9,14 +9,14 @@ import yaml
 from ...model import Step
 from ..fencing.taints import taint_nodes
 from ..rbac.kubeadm_stored import edit_stored
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .nodes_plan import DeleteArgs
 
 __all__ = ["apply", "without"]
 
 
-def apply(work: Work, step: Step[DeleteArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[DeleteArgs]) -> Iterator[StepResult]:
     """Delete the Node objects and their entries in ClusterStatus, whose etcd members kubeadm join would query."""
     names = step.args["nodes"]
     # A deleted Node has no taint, so its volumes would stay attached for minutes.

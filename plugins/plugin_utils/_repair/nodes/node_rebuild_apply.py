@@ -28,7 +28,7 @@ from ..._inspect.text.paths import is_inside
 from ..._transport.answer import Answer
 from ...model import Cluster, Node, Step
 from ..primitives.put_file.put_args import PUT
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.archived import stage, unpacked, workplace
 from ..transfer.machines import read_machine
 from ..work import StepRefused, Work
@@ -44,7 +44,7 @@ _JOINS = re.compile(rb"""(?i)(initial[-_]cluster[-_]state["']?[=: ]+["']?)existi
 _ONCE = ("bootstrap-kubelet.conf", "super-admin.conf")  # files that kubeadm gives to one node, or for a short time
 
 
-def apply(work: Work, step: Step[RebuildArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RebuildArgs]) -> Iterator[StepResult]:
     """Check the machine, then write its files and load images. A mark on it makes an interrupted rebuild start over."""
     is_saved = step.args["source"] == BACKUP
     machine, files = _saved(work, step.host) if is_saved else _read_peer(work, step)
@@ -217,7 +217,7 @@ def _put_args(machine: Machine, files: _Files, source: str) -> dict[str, Any]:
     }
 
 
-def _images(work: Work, step: Step[RebuildArgs], machine: Machine, files: _Files) -> Iterator[Part]:
+def _images(work: Work, step: Step[RebuildArgs], machine: Machine, files: _Files) -> Iterator[StepResult]:
     """Load missing images from the backup, and pull the image of the held etcd, whose tools the restore needs."""
     store = {"runtime": machine.runtime, "socket": machine.socket}
     backup = work.store.backup()

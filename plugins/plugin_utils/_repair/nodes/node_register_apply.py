@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .nodes_plan import RegisterArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[RegisterArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RegisterArgs]) -> Iterator[StepResult]:
     """Confirm that the Node object is gone, then restart the kubelet. A master asks: workers lack admin rights."""
     args = step.args
     asked = work.pipe("node_absent.sh", args["absent"], at=args["asker"])

@@ -11,9 +11,9 @@ from functools import partial
 from ..._diagnose.network.failed import fails_no_more
 from ...model import Step
 from ..primitives.replace_pods.pod_replacement import Replacer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act, on_trial
-from ..trial_criteria import connections_work, functions_work
+from ..trial_criteria import connections_work, health_tests_pass
 from ..work import Work
 from .packet_path_plan import KernelChange, PacketPathArgs
 
@@ -24,7 +24,7 @@ _SCRIPT = "packet_path.sh"
 _PATIENCE = 75
 
 
-def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[StepResult]:
     """Change the kernels, replace the pods that own what is left, and prove the result."""
     args = step.args
     acts = [_in_kernel(work, step.title, *each) for each in rows(work.store.run_id, args["changes"])]
@@ -32,17 +32,17 @@ def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[Part]:
         Act(partial(Replacer(work, each, each["master"]).replace_all, each["replaces"])) for each in args["restarts"]
     ]
     ends = args["connections"]
-    criterion = connections_work(work, ends, fails_no_more) if ends else functions_work(work, args["functions"])
+    criterion = connections_work(work, ends, fails_no_more) if ends else health_tests_pass(work, args["functions"])
     part = on_trial(work, step, acts, replace(criterion, seconds=_PATIENCE)).part
     yield part
     if part.changed and args["changes"] and not part.failed:
-        yield Part(lines=tuple(args["notes"]), diff=tuple(args["diff"]), passing=tuple(args["passing"]))
+        yield StepResult(lines=tuple(args["notes"]), diff=tuple(args["diff"]), passing=tuple(args["passing"]))
 
 
 def _in_kernel(work: Work, title: str, host: str, row: str, back: str) -> Act:
     """Return the act of one change. The script changes nothing if the step of another node has made that change."""
 
-    def run(make: str, take_back: str) -> Iterator[Part]:
+    def run(make: str, take_back: str) -> Iterator[StepResult]:
         part = work.outcome(work.pipe(_SCRIPT, {"make": make, "take_back": take_back}, at=host), title)
         yield part if host == work.host else replace(part, lines=tuple(f"{host}: {line}" for line in part.lines))
 

@@ -8,8 +8,8 @@ from typing import Any, TypedDict
 
 from ..._diagnose.common.node_gates import exclusion
 from ..._diagnose.packets.kernel_hops import world_of
-from ..._diagnose.packets.mending import at_boot, by_hand, mend
 from ..._diagnose.packets.owners import PLUGIN, PROXY
+from ..._diagnose.packets.path_repair import at_boot, by_hand, repair_paths
 from ..._diagnose.packets.trip import LOST, NO_RULES, Lost
 from ..._diagnose.paths.paths import broken_at
 from ..._diagnose.workloads.pod_needs import has_network_pods
@@ -23,7 +23,7 @@ from ..registry import KINDS, Case, Planned, Refuse, StepKind, Undoing
 __all__ = ["KernelChange", "PacketPathArgs"]
 
 _CONSENT = "network.open_path"
-_ASKING = ("pod", "node")  # the clients whose connections are tests of functions
+_ASKING = ("pod", "node")  # the clients whose connections are test requests
 _SCOPES = {PROXY: "proxy", PLUGIN: "network"}
 
 
@@ -41,7 +41,7 @@ class PacketPathArgs(TypedDict):
     changes: list[KernelChange]
     # The arguments of a Replacer for each pod that has to write its rules or routes again.
     restarts: list[dict[str, Any]]
-    # What proves the repair: the functions that pods lack, or else host, client and server of the failed connections.
+    # What proves the repair: the failed health tests, or else host, client and server of the failed connections.
     functions: list[str]
     connections: list[list[str]]
     diff: list[str]
@@ -62,34 +62,36 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     found = [each for code in (LOST, NO_RULES) for each in broken_at(cluster, node.name, code)]
     failed = [path.connection for path, __ in found]
     walked = (hop.remedy for __, hop in found if isinstance(hop.remedy, Connection))  # also those of a balancer
-    mending = mend(world_of(cluster), walked, _restartable(cluster))
-    of_pods = (each for each in mending.left if each.owner in _restartable(cluster))
+    path_repair = repair_paths(world_of(cluster), walked, _restartable(cluster))
+    of_pods = (each for each in path_repair.left if each.owner in _restartable(cluster))
     owned = list(dict.fromkeys((each.owner, host) for each in of_pods for host in (each.host, *each.also_on)))
-    if not mending.mended and not owned:
+    if not path_repair.corrected and not owned:
         reasons: dict[tuple[str, str], str] = {}  # one rule may stop many connections
-        for lost in mending.left:
+        for lost in path_repair.left:
             reasons.setdefault((lost.host, lost.culprit or lost.says), _why_not(lost))
         raise Refuse("; ".join(reasons.values()) or "the path was not followed")
-    for host in (*(each.host for each in mending.mended), *(host for __, host in owned)):
+    for host in (*(each.host for each in path_repair.corrected), *(host for __, host in owned)):
         other = cluster.node(host)
         if why := "--limit excludes it" if other.outside else exclusion(other):
             raise Refuse(f"the path is also broken on {host}, which is not changed: {why}")
     restarts = [_restart(cluster, *each) for each in owned]
-    diff = [line for each in mending.mended for line in _diff(each)]
+    diff = [line for each in path_repair.corrected for line in _diff(each)]
     diff += [f"{host}: replace the pod of {owner}, which then writes its rules again" for owner, host in owned]
-    notes = list(dict.fromkeys(line for each in mending.mended for line in _notes(cluster, each)))
+    notes = list(dict.fromkeys(line for each in path_repair.corrected for line in _notes(cluster, each)))
     title = f"let the cluster's packets pass on {node.name}"
     if _CONSENT not in cluster.allow:
         shown = (*diff, *notes)
         raise Refuse(f"this would {title}", _CONSENT, diff=shown, covers=hunks_of(map(without_counters, shown)))
     args = PacketPathArgs(
-        changes=[{"host": at.host, "do": [*c.do], "undo": [*c.undo]} for at in mending.mended for c in at.changes],
+        changes=[
+            {"host": at.host, "do": [*c.do], "undo": [*c.undo]} for at in path_repair.corrected for c in at.changes
+        ],
         restarts=restarts,
         functions=sorted({each.function for each in failed if each.client in _ASKING}),
         connections=[[each.host, each.client, each.server] for each in failed if each.client not in _ASKING],
         diff=diff,
         notes=notes,
-        passing=list(dict.fromkeys(_lasts(cluster, lost) for lost in mending.mended)),
+        passing=list(dict.fromkeys(_lasts(cluster, lost) for lost in path_repair.corrected)),
     )
     return Planned(title, args, _CONSENT)
 

@@ -45,8 +45,8 @@ kr_clock_agrees() {
       "the clock of this node is wrong by $offset s, so new certificates would be, too: set the clock first"
 }
 
-# kr_certs_look: record the row's files, SANs and expiry, and set KR_BAD if it needs renewal.
-kr_certs_look() {
+# kr_certs_examine: record the row's files, SANs and expiry, and set KR_BAD if it needs renewal.
+kr_certs_examine() {
   if kr_bad "$KR_SOON_SECONDS"; then KR_BAD=yes; fi
   KR_FILES="$KR_FILES $(kr_files)"
   { kr_sans_of "$KR_TEXT"; printf '%s\n' "$KR_SANS" | tr ',' '\n' | grep .; } | sort -u >"$KR_WORK/sans.$KR_NAME" &&
@@ -316,7 +316,7 @@ kr_renew() {
   kr_alone control_plane 300
   kr_workplace
   printf '%s\n' "$KR_ARG_ROWS" >"$KR_WORK/rows" || kr_refuse no_room "no space in $KR_WORK"
-  kr_rows kr_certs_look
+  kr_rows kr_certs_examine
   [ -n "$KR_BAD" ] || return 0
   if [ -n "${KR_ARG_REQUESTED:-}" ]; then kr_rows kr_ask_for; return; fi
   if [ -n "$KR_ARG_WORKING" ]; then

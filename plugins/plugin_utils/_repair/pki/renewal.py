@@ -9,7 +9,7 @@ from typing import cast
 from ...model import Step
 from ..clients.etcd_args import PeerArgs
 from ..clients.etcd_client import snapshot
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .certificate_rows import RenewArgs
 
@@ -19,7 +19,7 @@ SCRIPTS = "certs_renew.sh"
 _SIGN = "request_sign.sh"
 
 
-def sign_and_renew(work: Work, step: Step[RenewArgs]) -> Iterator[Part]:
+def sign_and_renew(work: Work, step: Step[RenewArgs]) -> Iterator[StepResult]:
     """Renew the certificates, sending requests to another host if that has the CA key.
 
     In a working cluster, save an etcd snapshot first.
@@ -38,6 +38,6 @@ def sign_and_renew(work: Work, step: Step[RenewArgs]) -> Iterator[Part]:
     yield renew(work, {**step.args, "signed": signed}, step.title)
 
 
-def renew(work: Work, args: Mapping[str, object], title: str) -> Part:
+def renew(work: Work, args: Mapping[str, object], title: str) -> StepResult:
     """Run certs_renew.sh, passing the controller's time so that the node can check its clock before it signs."""
     return work.outcome(work.pipe(SCRIPTS, {**args, "now": int(time.time())}), title)

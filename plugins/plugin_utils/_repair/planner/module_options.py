@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Any
 
-from ...model import Cluster, Judgement, Refusal, Step
+from ...model import Cluster, Diagnosis, Refusal, Step
 from ..registry import Refuse, StepKind
 
 __all__ = ["answer_to_options"]
 
 
 def answer_to_options(
-    kind: StepKind, host: str, cluster: Cluster, judgement: Judgement, task_hosts: Collection[str]
+    kind: StepKind, host: str, cluster: Cluster, diagnosis: Diagnosis, task_hosts: Collection[str]
 ) -> dict[str, Any]:
     """Return the task's result if an option is wrong or leaves nothing to do on the host; else an empty dictionary."""
     node = cluster.node(host)
@@ -26,13 +26,13 @@ def answer_to_options(
         if why_idle:
             return {"msg": f"nothing to do: {why_idle}"}
         if option.is_of_cluster:
-            return _if_elsewhere(kind, host, judgement, task_hosts)
+            return _if_elsewhere(kind, host, diagnosis, task_hosts)
     return {}
 
 
-def _if_elsewhere(kind: StepKind, host: str, judgement: Judgement, task_hosts: Collection[str]) -> dict[str, Any]:
+def _if_elsewhere(kind: StepKind, host: str, diagnosis: Diagnosis, task_hosts: Collection[str]) -> dict[str, Any]:
     """Answer for a host that does not make the cluster's repair. Fail if no host of the task makes it."""
-    planned: tuple[Step | Refusal, ...] = (*judgement.steps, *judgement.refusals)
+    planned: tuple[Step | Refusal, ...] = (*diagnosis.steps, *diagnosis.refusals)
     hosts = [each.host for each in planned if each.kind == kind.kind]
     if host in hosts:
         return {}

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ...model import Judgement
+from ...model import Diagnosis
 from .. import registry
 from ..phases import PHASE
 
@@ -13,7 +13,7 @@ __all__ = ["order"]
 _NOT_VISITED = ("host.unreachable", "host.distribution")  # hosts that no repair ever visits
 
 
-def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collection[str] = ()) -> dict[str, list[str]]:
+def order(diagnosis: Diagnosis, leaders: Collection[str] = (), workers: Collection[str] = ()) -> dict[str, list[str]]:
     """Map each phase to the hosts that its play must visit, in the plan's order.
 
     Hosts with a step come first, then those that a step leads there, then hosts with another finding of the layer or a
@@ -22,19 +22,19 @@ def order(judgement: Judgement, leaders: Collection[str] = (), workers: Collecti
     workers' names.
     """
     visits: dict[str, list[str]] = {}
-    steps = [(step, registry.KINDS[step.kind].visits) for step in judgement.steps]
-    repairs = [(f.host, registry.KINDS[f.repair]) for f in judgement.findings if f.repair]
+    steps = [(step, registry.KINDS[step.kind].visits) for step in diagnosis.steps]
+    repairs = [(f.host, registry.KINDS[f.repair]) for f in diagnosis.findings if f.repair]
     for phase, declared in PHASE.items():
         codes = declared.codes or (f"{phase}.",)
-        hosts = [s.host for s in judgement.steps if s.phase == phase]
+        hosts = [s.host for s in diagnosis.steps if s.phase == phase]
         led = [step.host for step, leads in steps if phase in leads.own]
         led += [host for s, leads in steps if s.phase == phase and leads.others for host in leads.others(s.args)]
         if any(phase in leads.everyone and leads.when(step.args) for step, leads in steps):
-            led += [o.host for o in judgement.outcomes]
+            led += [o.host for o in diagnosis.outcomes]
         hosts += [host for host in led if not declared.is_of_masters or host not in workers]
         hosts += [host for host, kind in repairs if kind.phase == phase]
-        hosts += [f.host for f in judgement.findings if f.code.startswith(codes) and f.code not in _NOT_VISITED]
-        hosts += [o.host for o in judgement.unknown if o.code.startswith(codes)]
+        hosts += [f.host for f in diagnosis.findings if f.code.startswith(codes) and f.code not in _NOT_VISITED]
+        hosts += [o.host for o in diagnosis.unknown if o.code.startswith(codes)]
         places = {(host, kind.visits.place) for host, kind in repairs if kind.phase == phase}
         visits[phase] = sorted(dict.fromkeys(hosts), key=lambda h: ((h, "first") not in places, (h, "last") in places))
     visits["controllers"].sort(key=lambda host: host in leaders)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Act, on_trial
 from ..trial_criteria import findings_gone
 from ..work import Work
@@ -17,10 +17,10 @@ __all__ = ["apply"]
 _SECONDS = 120  # for the waiting pods to get their sandboxes
 
 
-def apply(work: Work, step: Step[BridgeArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[BridgeArgs]) -> Iterator[StepResult]:
     """Set the address, and put the old one back unless the pods then start."""
 
-    def run(*, back: bool) -> Iterator[Part]:
+    def run(*, back: bool) -> Iterator[StepResult]:
         yield work.outcome(work.pipe("bridge_address.sh", {**step.args, "back": back}), step.title)
 
     bridge = step.args["bridge"]
@@ -29,4 +29,6 @@ def apply(work: Work, step: Step[BridgeArgs]) -> Iterator[Part]:
     part = on_trial(work, step, [act], criterion).part
     yield part
     if part.changed and not part.failed:
-        yield Part.leaving(f"delete the pods of this node whose addresses are outside {step.args['address']}, if any")
+        yield StepResult.leaving(
+            f"delete the pods of this node whose addresses are outside {step.args['address']}, if any"
+        )

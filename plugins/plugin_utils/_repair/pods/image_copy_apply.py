@@ -9,14 +9,14 @@ from ..._diagnose.runtime.runtime_data import PAUSE
 from ...model import Step
 from ..pods.pod_needs_plan import ImageCopyArgs
 from ..runtime.image_transfer import BY_HAND, copy_image, copy_needed, listed, restore, try_pause_image
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.image_args import ImageArgs
 from ..work import StepRefused, Work
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[ImageCopyArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ImageCopyArgs]) -> Iterator[StepResult]:
     """Copy the damaged and missing images, then restart the kubelet, which would wait up to five minutes to retry.
 
     An image that cannot be copied is only refused at the end: other pods need the other images.
@@ -36,7 +36,7 @@ def apply(work: Work, step: Step[ImageCopyArgs]) -> Iterator[Part]:
         raise StepRefused(refusals[0].code, "; ".join(map(str, refusals)))
 
 
-def _copy_named(work: Work, step: Step[ImageCopyArgs], refusals: list[StepRefused]) -> Iterator[Part]:
+def _copy_named(work: Work, step: Step[ImageCopyArgs], refusals: list[StepRefused]) -> Iterator[StepResult]:
     """Copy the images that the findings name, and add a refusal for each one that cannot be copied."""
     for image in dict.fromkeys((*step.args["damaged"], *step.args["images"])):
         is_damaged = image in step.args["damaged"]
@@ -51,7 +51,7 @@ def _copy_named(work: Work, step: Step[ImageCopyArgs], refusals: list[StepRefuse
             refusals.append(refusal)
 
 
-def _replace_pause(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
+def _replace_pause(work: Work, step: Step[ImageArgs]) -> Iterator[StepResult]:
     """Replace the pause images that do not run. Refuse only if none was replaced: no peer may have an old one."""
     broken = [
         image for image in listed(work, step, "pause") if not try_pause_image(work, step, image).values.get("runs")

@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from ...model import Step
 from ..primitives.replace_pods.pod_replacement import Replacer
 from ..primitives.replace_pods.replace_args import NetworkPodArgs
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[StepResult]:
     """Back up the node's CNI configuration, then replace the network plugin's pod through a master."""
     yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
     yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from ..._diagnose.addons.faults import network_fault
-from ..._inspect.health_tests.questions import CANARY
+from ..._inspect.health_tests.pod_requests import CANARY
 from ...model import Cluster, Finding, Node
 from ..clients.api_access import admin_args
 from ..file_change import FileChange, moved_away, new_text

@@ -10,7 +10,7 @@ from ..._transport.waiting import wait
 from ...model import Step
 from ..guards.etcd_quorum import keeps_quorum
 from ..primitives.replace_pods.pod_replacement import Replacer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .stalled_restart_plan import Restart, StalledArgs
 
@@ -20,7 +20,7 @@ _HELPS_WITHIN = 90  # seconds: a controller takes its lease, and a kubelet repor
 _RESTARTED = "stalled-restarts"  # the note of the parts that this run has restarted
 
 
-def apply(work: Work, step: Step[StalledArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[StalledArgs]) -> Iterator[StepResult]:
     """Restart each part while a test fails that it should cure. Fail if one is left."""
     restarts = step.args["restarts"]
     failing = {test for restart in restarts for test in restart["tests"]}
@@ -41,12 +41,14 @@ def apply(work: Work, step: Step[StalledArgs]) -> Iterator[Part]:
     if failing:
         parts = " and ".join(restart["title"] for restart in restarts)
         failures = " and ".join(STALLS[test].failure for test in sorted(failing))
-        yield Part(failed=f"{step.title}: the restart of {parts} did not help: {failures}, so the cause is another one")
+        yield StepResult(
+            failed=f"{step.title}: the restart of {parts} did not help: {failures}, so the cause is another one"
+        )
     else:
-        yield Part(lines=("the test that had failed passes now",))
+        yield StepResult(lines=("the test that had failed passes now",))
 
 
-def _restart(work: Work, restart: Restart, title: str) -> Iterator[Part]:
+def _restart(work: Work, restart: Restart, title: str) -> Iterator[StepResult]:
     if "pods" in restart:
         if restart["pods"]["what"] == "network":  # the new pod writes its CNI files again
             yield work.outcome(work.pipe("network_keep.sh", {}, 60), title)

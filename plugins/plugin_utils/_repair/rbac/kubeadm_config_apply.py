@@ -8,7 +8,7 @@ from typing import Any
 
 from ..._inspect.etcd.etcd_gateway import coded
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 from .kubeadm_config import COMPONENTS, KubeadmConfigError, MasterSettings, compare, describe, text_of
@@ -19,7 +19,7 @@ __all__ = ["apply"]
 _SCRIPTS = {"seen": "kubeadm_config_seen.sh", "try": "kubeadm_config_try.sh"}
 
 
-def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[StepResult]:
     """Read the manifests, complete a configuration until kubeadm generates the same from it, and save it."""
     args = step.args
     values = _fetch(work, "seen", args)
@@ -44,7 +44,7 @@ def apply(work: Work, step: Step[KubeadmArgs]) -> Iterator[Part]:
         "settings that need patches (kubeadm --patches)": lost,
         "kube-apiserver flags that differ on other nodes": args["unlike"],
     }
-    yield done.then(Part.leaving(*(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
+    yield done.then(StepResult.leaving(*(f"{note}: {'; '.join(items)}" for note, items in notes.items() if items)))
 
 
 def _proven(work: Work, seen: MasterSettings, args: KubeadmArgs) -> tuple[dict[str, Any], tuple[str, ...]]:

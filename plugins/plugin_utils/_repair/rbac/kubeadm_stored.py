@@ -7,7 +7,7 @@ import json
 from collections.abc import Callable, Mapping
 
 from ..primitives.change_lines.manifest_edit import ManifestError, edit_cluster_configuration
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.keyring import KeyringError, unsealed
 from ..work import StepRefused, Work
 
@@ -21,7 +21,7 @@ def keep_apiserver_flags(
     remove: tuple[str, ...],
     add: dict[str, str],
     volume: tuple[str, str],
-) -> Part:
+) -> StepResult:
     """Change the flags of kube-apiserver in kubeadm-config as in its manifest, so that an upgrade keeps the change.
 
     `volume` is the name and the path of a file to mount; no file if the path is empty.
@@ -35,12 +35,12 @@ def keep_apiserver_flags(
     try:
         return edit_stored(work, {**args, "why": why}, title, "ClusterConfiguration", edit)
     except ManifestError as error:
-        return Part.leaving(f"the ClusterConfiguration in kubeadm-config was not changed: {error}")
+        return StepResult.leaving(f"the ClusterConfiguration in kubeadm-config was not changed: {error}")
 
 
 def edit_stored(
     work: Work, args: Mapping[str, object], title: str, key: str, edit: Callable[[str], str], at: str = ""
-) -> Part:
+) -> StepResult:
     """Rewrite one entry of the ConfigMap kubeadm-config.
 
     `edit` maps the old text to the new one, or to "" for no change. `args` are those of admin_args, plus "why" (see
@@ -50,19 +50,21 @@ def edit_stored(
     try:
         answer = unsealed(lambda cert: work.pipe(scripts, {**args, "recipient": cert}, at=at))
     except KeyringError as error:
-        return Part(failed=f"{title}: {error}")
+        return StepResult(failed=f"{title}: {error}")
     except StepRefused as refusal:
         if refusal.code != "no_openssl":
             raise
         # The step has already changed the cluster, and must go on.
-        return Part.leaving(f"check the {key} in kubeadm-config manually: it cannot be transferred without openssl")
+        return StepResult.leaving(
+            f"check the {key} in kubeadm-config manually: it cannot be transferred without openssl"
+        )
     text = answer.values.pop("config", "")
     if not text:
         return work.outcome(answer, title)
     config_map = json.loads(base64.b64decode(text))
     new = edit(str(config_map.get("data", {}).get(key, "")))
     if not new:
-        return Part()
+        return StepResult()
     body = {"metadata": {"resourceVersion": config_map["metadata"]["resourceVersion"]}, "data": {key: new}}
     put = {**args, "body": base64.b64encode(json.dumps(body).encode()).decode(), "was": text}
     return work.outcome(work.pipe("kubeadm_config_put.sh", put, at=at), title)

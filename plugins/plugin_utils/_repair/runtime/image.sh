@@ -179,16 +179,16 @@ kr_replace() {
   done
 }
 
-kr_trial_start() {
+kr_test_image_start() {
   kr_rt_discard kuberevive-pause
   kr_rt_start "$KR_ARG_IMAGE" kuberevive-pause
 }
 
-# kr_trial: start a pause container, and fail if it has exited a second later, as a damaged program does. A container
-# that does not even start proves nothing: the kubelet may use another runtime or snapshotter than the default.
-kr_trial() {
+# kr_test_image: start a pause container, and fail if it has exited a second later, as a damaged program does.
+# If it does not even start, that proves nothing: the kubelet may use another runtime or snapshotter than the default.
+kr_test_image() {
   local said
-  kr_past_orphans kr_trial_start || {
+  kr_past_orphans kr_test_image_start || {
     kr_rt_discard kuberevive-pause
     kr_note "could not tell whether $KR_ARG_IMAGE runs: $(kr_safe "$KR_LAST_WORDS")"
     return 0

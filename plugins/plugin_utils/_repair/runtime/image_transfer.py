@@ -14,7 +14,7 @@ from ..._inspect.runtime.layers import DamagedFiles
 from ..._transport.answer import Answer
 from ...model import Step
 from ..primitives.put_file.node_files import agreed, transfer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.image_args import DatabaseArgs, ImageArgs, NeededArgs
 from ..work import StepRefused, Work
 from .layer_comparison import Comparison
@@ -43,7 +43,7 @@ BY_HAND = "import it, or let the node reach a registry"
 _CONTROL_PLANE = re.compile(r"/(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)[:@]")
 
 
-def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[Part]:
+def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[StepResult]:
     """Copy the images of the node's static pods (argument "also") and of a peer's kube-system, if a peer has them.
 
     End with the proof that the runtime can run a container.
@@ -59,7 +59,7 @@ def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[Part]:
                 yield part
         except StepRefused as refusal:
             is_finished = is_finished and refusal.code != _NOT_NOW
-            yield Part(lines=(f"{refusal}",))
+            yield StepResult(lines=(f"{refusal}",))
     yield from _clear_interrupted_pulls(work, step, lacked)
     if is_finished:  # else the next run asks that peer again
         yield work.outcome(work.pipe(_SCRIPT, {**_store(step), "do": "finish"}, 30), step.title)
@@ -67,7 +67,7 @@ def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[Part]:
     if trials:  # one must run: old pause images may be left that the runtime does not use
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
-        yield Part(lines=("no container could be tried: the kubelet must pull the pause image first",))
+        yield StepResult(lines=("no container could be tried: the kubelet must pull the pause image first",))
 
 
 @contextmanager
@@ -94,14 +94,14 @@ def own_images(work: Work, step: Step[DatabaseArgs]) -> Iterator[dict[str, str]]
                 work.pipe(_SCRIPT, {**_store(step), "do": "drop", "file": file}, 30)
 
 
-def load_own(work: Work, step: Step[ImageArgs], files: dict[str, str]) -> Iterator[Part]:
+def load_own(work: Work, step: Step[ImageArgs], files: dict[str, str]) -> Iterator[StepResult]:
     """Import the images that own_images has exported."""
     for image, file in files.items():
         args = {**_store(step), "do": "load", "image": image, "file": file, "peer": "its old store"}
         yield work.outcome(work.pipe(_SCRIPT, {**args, "own": "/pause" not in image}), step.title)
 
 
-def copy_held(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
+def copy_held(work: Work, step: Step[ImageArgs]) -> Iterator[StepResult]:
     """Copy the missing or damaged images of a held etcd member and its API server, for which no log shows a fault.
 
     A damaged image of etcd must be replaced. Other failures are only noted: the kubelet may still pull a missing image.
@@ -119,8 +119,8 @@ def copy_held(work: Work, step: Step[ImageArgs]) -> Iterator[Part]:
         try:
             part = copy_image(work, step, image, is_damaged=image in damaged, is_only=True)
         except (StepRefused, AnsibleError) as error:
-            part = Part(lines=(f"{error}",))
-        yield Part(lines=(part.failed,)) if part.failed else part
+            part = StepResult(lines=(f"{error}",))
+        yield StepResult(lines=(part.failed,)) if part.failed else part
 
 
 def _of_kube_system(work: Work, step: Step[ImageArgs]) -> tuple[list[str], bool]:
@@ -136,7 +136,7 @@ def _of_kube_system(work: Work, step: Step[ImageArgs]) -> tuple[list[str], bool]
     return system, is_certain
 
 
-def _clear_interrupted_pulls(work: Work, step: Step[NeededArgs], images: list[str]) -> Iterator[Part]:
+def _clear_interrupted_pulls(work: Work, step: Step[NeededArgs], images: list[str]) -> Iterator[StepResult]:
     """Move away the kubelet's records of interrupted pulls of these images."""
     if images and (root := step.args.get("kubelet_root")):
         args = {**_store(step), "images": images, "kubelet_root": root}
@@ -166,7 +166,7 @@ def restore(
     is_only: bool = False,
     is_own: bool = False,
     may_replace: bool = True,
-) -> Iterator[Part]:
+) -> Iterator[StepResult]:
     """Restore a damaged image: write its damaged files again, or else replace all of it with that of a peer.
 
     Raises StepRefused if no whole copy is at hand. `is_only` and `is_own` are as in image.sh.
@@ -186,7 +186,7 @@ def restore(
 
 def _restore_files(
     work: Work, step: Step[ImageArgs], comparison: Comparison, left: tuple[DamagedFiles, ...]
-) -> Iterator[Part]:
+) -> Iterator[StepResult]:
     """Write the files into their layers: all images that share one are whole afterwards, and containers go on."""
     for __ in range(2):  # only a whole blob shows what else its layer lacks
         if not (at_hand := [files for files in left if files.source]):
@@ -199,7 +199,7 @@ def _restore_files(
         raise StepRefused("no_image", f"no other node has a whole copy of {comparison.image}: {BY_HAND}")
 
 
-def _write_again(work: Work, step: Step[ImageArgs], image: str, damaged: DamagedFiles) -> Part:
+def _write_again(work: Work, step: Step[ImageArgs], image: str, damaged: DamagedFiles) -> StepResult:
     """Write these files from the node's own blob, or from an archive that their source host makes of them."""
     args = {**_store(step), "image": image, "files": list(damaged.files)}
     unpack = {**args, "do": "unpack", "directory": damaged.directory, "are_blobs": damaged.are_blobs}
@@ -234,7 +234,7 @@ def copy_image(
     *,
     is_only: bool = False,
     is_own: bool = False,
-) -> Part:
+) -> StepResult:
     """Copy a missing or damaged image from the first peer that has the image and the same processor.
 
     A damaged image is only removed once its replacement is on the node. `is_only` means that the images of kube-system
@@ -243,7 +243,7 @@ def copy_image(
     args = {**_store(step), "image": image}
     own = work.pipe(_SCRIPT, {**args, "do": "there"}, 60).values
     if own.get("there") and not is_damaged:
-        return Part(lines=(f"{image} is there",))
+        return StepResult(lines=(f"{image} is there",))
     if own.get("there") and not own.get("id"):
         raise StepRefused(
             "no_id", f"the ID of {image} is unknown, so no other can replace it: remove it with crictl rmi"

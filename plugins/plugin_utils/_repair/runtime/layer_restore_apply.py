@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from .image_transfer import restore
 from .layer_restore_plan import LayerArgs
@@ -13,7 +13,7 @@ from .layer_restore_plan import LayerArgs
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[LayerArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[LayerArgs]) -> Iterator[StepResult]:
     """Restore each image, then restart the kubelet. An image without a copy is only refused at the end."""
     is_changed, refusals = False, list[str]()
     for image in step.args["damaged"]:

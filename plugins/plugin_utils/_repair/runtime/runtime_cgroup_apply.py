@@ -9,7 +9,7 @@ from ...model import Step
 from ..guards.etcd_quorum import await_member, keeps_quorum
 from ..guards.quorum_args import Quorum
 from ..primitives.change_lines.change_files import change_files
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial_criteria import findings_gone
 from ..work import StepRefused, Work
 from .runtime_cgroup_plan import CgroupArgs
@@ -19,7 +19,7 @@ __all__ = ["apply"]
 _OTHERS = 90  # seconds for which other members, whose nodes may have the same fault, get to come back
 
 
-def apply(work: Work, step: Step[CgroupArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[CgroupArgs]) -> Iterator[StepResult]:
     """Change the files, which only have to let their programs start: the finding stays until the pods are new."""
     quorum = step.args.get("quorum")
     had_quorum = quorum is not None and _is_spared(work, quorum)

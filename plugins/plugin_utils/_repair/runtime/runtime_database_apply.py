@@ -9,7 +9,7 @@ from ..._diagnose.runtime.runtime_data import Corruption, corruption_in
 from ..._inspect.runtime.runtime import Crash
 from ..._transport.answer import Answer
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.image_args import DatabaseArgs
 from ..work import Work
 from .image_transfer import copy_needed, load_own, own_images
@@ -19,7 +19,7 @@ __all__ = ["apply"]
 _SCRIPTS = "runtime_database.sh"
 
 
-def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:
     """Start the runtime without the corrupted data, and restore its images.
 
     The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry.
@@ -30,7 +30,7 @@ def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[Part]:
     yield from copy_needed(work, step)
 
 
-def _move_databases_away(work: Work, step: Step[DatabaseArgs]) -> Iterator[Part]:
+def _move_databases_away(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:
     """Move corrupted databases away, one after the other, until the runtime starts."""
     args = step.args
     moved = {args["part"]}

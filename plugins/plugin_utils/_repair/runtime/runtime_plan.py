@@ -292,7 +292,7 @@ def _effect_start(node: Node, args: _ShimArgs) -> Node:
     return with_running_runtime(replace(node, runtime=replace(facts, shim_unit=shim, shim_runs=runs, cri_error="")))
 
 
-def _kernel_is_mended(finding: Finding, node: Node, cluster: Cluster) -> bool:
+def _kernel_is_repaired(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Return whether containerd lacked something of the kernel at its start that the kernel no longer lacks."""
     lacked = search(facts_of(node, RuntimeFacts).cri_error, "instances_exhausted", "watches_exhausted", "lacks_overlay")
     return (
@@ -331,7 +331,7 @@ StepKind[_ShimArgs](
     20,
     _plan_start,
     _effect_start,
-    answers=(Case("runtime.down", when=_by_a_start), Case(_NO_CRI, when=_kernel_is_mended)),
+    answers=(Case("runtime.down", when=_by_a_start), Case(_NO_CRI, when=_kernel_is_repaired)),
     scripts="runtime_start.sh",
     starts="runtime",
     restarts=Restarts("runtime", when=lambda args: not args["shim"]),

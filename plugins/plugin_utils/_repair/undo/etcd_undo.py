@@ -12,7 +12,7 @@ from ...model import Cluster, Node
 from ..clients.etcd_args import MEMBER_SCRIPTS, api_args, own_args
 from ..clients.etcd_client import did
 from ..etcd.restore.after_restore import RESTART_CLIENTS
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 
 __all__ = ["apply", "find", "restored_by", "would_lose"]
@@ -66,7 +66,7 @@ def find(work: Work, run: str, cluster: Cluster) -> dict[str, str]:
     return found
 
 
-def apply(work: Work, run: str, cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, run: str, cluster: Cluster) -> Iterator[StepResult]:
     """Hold all members, put their earlier data back, and release those whose data was not lost before the run.
 
     The restored data goes last: until then, the other members count as left behind by it (see etcd_membership), and the

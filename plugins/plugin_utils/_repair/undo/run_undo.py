@@ -21,7 +21,7 @@ from ..guards.kubelet_gate.in_step import need_gate
 from ..guards.quorum_args import Quorum, quorum_args
 from ..guards.volume_gate import check_restart
 from ..pki.renewal import sign_and_renew
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from . import etcd_undo
 from .object_undo import object_changes
@@ -99,7 +99,7 @@ def _quorum(node: Node, cluster: Cluster) -> Quorum | None:
     return None
 
 
-def _prove_quorum(work: Work, quorum: Quorum | None) -> Part:
+def _prove_quorum(work: Work, quorum: Quorum | None) -> StepResult:
     """Prove that the other members have a quorum, or refuse.
 
     A member that this run may have stopped does not count: it may still answer for some seconds.
@@ -108,7 +108,7 @@ def _prove_quorum(work: Work, quorum: Quorum | None) -> Part:
     with suppress(StepRefused):
         others = [each for each in quorum["others"] if each["peer"] not in stopped] if quorum else []
         if quorum and keeps_quorum(work, {**quorum, "others": others}):
-            return Part(lines=(_MAY_STOP,))
+            return StepResult(lines=(_MAY_STOP,))
     raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
 
 
@@ -155,7 +155,7 @@ def undo_in(
     return undo_of(changes, files, named, objects, needed, is_trial=bool(trial))
 
 
-def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepResult]:
     """Undo the run on this node.
 
     Certificates come first, because the state of the cluster may refuse them. The data of etcd comes last, because etcd
@@ -174,7 +174,7 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     yield from carry_out(work, step.title, run, undo, cluster)
     if undo.etcd:
         yield from etcd_undo.apply(work, run, cluster)
-    yield Part(lines=kept(undo))
+    yield StepResult(lines=kept(undo))
 
 
 def check_kubelets(work: Work, undo: Undo, cluster: Cluster) -> None:
@@ -191,7 +191,7 @@ def check_kubelets(work: Work, undo: Undo, cluster: Cluster) -> None:
         need_gate(work, cluster, host)
 
 
-def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[Part]:
+def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[StepResult]:
     """Make the changes of an undo, except those of certificates and of etcd's data."""
     for path, change in undo.objects:
         method, body = change.request
@@ -212,7 +212,7 @@ def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) ->
         yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), title)
 
 
-def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
+def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepResult]:
     """Restore the earlier certificates through certs_renew, which verifies them."""
     everything = replace(cluster, renew_all=frozenset({step.host}), settings={**cluster.settings, ONLY_THESE: []})
     try:

@@ -11,7 +11,7 @@ from ..._transport.answer import Answer
 from ..._transport.waiting import wait
 from ...codec import from_plain
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial_goal import Goal, Standing, standing
 from ..work import StepRefused, Work
 from . import run_undo
@@ -24,13 +24,13 @@ _PATIENCE = 60  # seconds, as in the trial itself
 _SAME_OUTAGE = 3600
 
 
-def apply(work: Work, step: Step[CloseArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[CloseArgs]) -> Iterator[StepResult]:
     """End one trial after the other."""
     for run, name in step.args["trials"]:
         yield from _close(work, step, run, name)
 
 
-def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[Part]:
+def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[StepResult]:
     def mark(do: str) -> Answer:
         return work.pipe("trial_mark.sh", {"do": do, "id": run, "name": name}, 60)
 
@@ -42,11 +42,11 @@ def _close(work: Work, step: Step[CloseArgs], run: str, name: str) -> Iterator[P
     change = f'the change of run {run} ("{title}")'
     problem, untested = _tested(work, goal) if goal else Standing("its mark is damaged, so it cannot be tested")
     if untested:
-        yield Part(lines=(f"{change} stays in force without a test: {untested}",))
+        yield StepResult(lines=(f"{change} stays in force without a test: {untested}",))
         return
     if not problem:
         yield work.outcome(mark("stays"), step.title).then(
-            Part(True, (f"{change} is not taken back: what it was to repair works",))
+            StepResult(True, (f"{change} is not taken back: what it was to repair works",))
         )
         return
     undo = run_undo.read(work, run, (), work.cluster_known(), trial=name)
@@ -81,7 +81,7 @@ def _tested(work: Work, goal: Goal) -> Standing:
 
     def problem() -> str:
         if hosts := sorted({each[0] for each in (*goal.connections, *goal.ports)} & known):
-            work.look_again(hosts)
+            work.inspect_again(hosts)
         findings = work.findings_now()
         seen.append(standing(goal, work.cluster_known(), findings))
         return seen[-1].problem

@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ..._inspect.volumes.volume_state import parse
 from ...model import Step
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from .volumes_plan import AttachArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[AttachArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[AttachArgs]) -> Iterator[StepResult]:
     """Refuse a volume that the node has begun to use: a detach would take its device away."""
     for stale in step.args["stale"]:
         question = {**step.args, "volumes": [f"{stale['volume']} {stale['digest']}"], "drivers": []}

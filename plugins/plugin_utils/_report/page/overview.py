@@ -13,7 +13,7 @@ from ..._diagnose.views.leases import kubelet_version
 from ..._diagnose.views.static_pods import tag_of, versions
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_gateway import Member
-from ...model import LAYERS, Cluster, Judgement, Node, facts_of
+from ...model import LAYERS, Cluster, Diagnosis, Node, facts_of
 from ..node_ranges import NodeNames
 
 __all__ = ["EtcdRow", "NodeRow", "Overview", "VersionRow", "overview"]
@@ -67,17 +67,17 @@ class Overview:
     layers: tuple[str, ...] = LAYERS
 
 
-def overview(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Overview:
+def overview(diagnosis: Diagnosis, cluster: Cluster, names: NodeNames) -> Overview:
     """Build the tables of nodes, versions and etcd members. Pass what was observed, never a prediction."""
-    site = {outcome.code: "site" for outcome in judgement.outcomes if outcome.code.startswith("site.")}
+    site = {outcome.code: "site" for outcome in diagnosis.outcomes if outcome.code.startswith("site.")}
     layers = layers_of() | site
     columns = (*LAYERS, "site") if site else LAYERS
     states: dict[tuple[str, str], set[str]] = {}
-    for outcome in judgement.outcomes:
+    for outcome in diagnosis.outcomes:
         states.setdefault((outcome.host, layers.get(outcome.code, "host")), set()).add(_OF_OUTCOME[outcome.state])
-    for finding in judgement.findings:
+    for finding in diagnosis.findings:
         states.setdefault((finding.host, layers.get(finding.code, "host")), set()).add(finding.severity)
-    for finding in judgement.accepted:
+    for finding in diagnosis.accepted:
         states.setdefault((finding.host, layers.get(finding.code, "host")), set()).add("accepted")
     # Roles belong to the cluster: one control plane node reports them for all that were inspected.
     shared = [states[node.name, "rbac"] for node in cluster.masters if (node.name, "rbac") in states]

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from ..._diagnose.common.grouping import grouped
 from ..._diagnose.common.sizes import age, human
 from ..._diagnose.views.leases import kubelet_version
-from ...model import Cluster, Judgement
+from ...model import Cluster, Diagnosis
 from ..backups_text import last_line
 from ..calendar.calendar import Row, calendar
 from ..node_ranges import NodeNames
@@ -15,16 +15,16 @@ from ..node_ranges import NodeNames
 __all__ = ["certificates", "glance", "own_checks"]
 
 
-def glance(judgement: Judgement, cluster: Cluster, names: NodeNames) -> list[str]:
+def glance(diagnosis: Diagnosis, cluster: Cluster, names: NodeNames) -> list[str]:
     """Return a line for each fact. In a broken cluster, the findings say what matters about certificates and disks."""
-    margins = () if judgement.critical else (_first_expiry(cluster, names), _fullest_disk(cluster))
-    return [_version(cluster, names), *margins, last_line(cluster), *own_checks(judgement, cluster, names)]
+    margins = () if diagnosis.critical else (_first_expiry(cluster, names), _fullest_disk(cluster))
+    return [_version(cluster, names), *margins, last_line(cluster), *own_checks(diagnosis, cluster, names)]
 
 
-def own_checks(judgement: Judgement, cluster: Cluster, names: NodeNames) -> Iterator[str]:
+def own_checks(diagnosis: Diagnosis, cluster: Cluster, names: NodeNames) -> Iterator[str]:
     """Yield a line with the site's checks that have passed, so that none of them is taken for not loaded."""
     own = {result.check.code for results in cluster.site_results.values() for result in results}
-    passed = grouped((each.code, each.host) for each in judgement.outcomes if each.code in own and each.state == "ok")
+    passed = grouped((each.code, each.host) for each in diagnosis.outcomes if each.code in own and each.state == "ok")
     alike = grouped((names.short(hosts), code) for code, hosts in passed.items())
     if alike:
         yield "Your own checks that passed: " + "; ".join(f"{', '.join(codes)} on {on}" for on, codes in alike.items())

@@ -9,11 +9,11 @@ from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
 from ..._diagnose.applications.census import Census, census
-from ..._diagnose.cold.answers import Outlook, RebootJudgement
+from ..._diagnose.cold.answers import Outlook, RebootDiagnosis
 from ..._diagnose.health_tests.table import table
 from ..._diagnose.site_findings import SiteFinding
 from ..._repair.step_report import StepReport
-from ...model import Cluster, Finding, Judgement
+from ...model import Cluster, Diagnosis, Finding
 from ..node_ranges import NodeNames
 from ..numbering import Numbering, Problem
 from ..report import end
@@ -60,12 +60,12 @@ class Opening(NamedTuple):
 
 
 def opening(
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     cluster: Cluster,
     numbering: Numbering,
     *,
     done: Collection[StepReport] | None = None,
-    observed: tuple[Judgement, Cluster] | None = None,
+    observed: tuple[Diagnosis, Cluster] | None = None,
     is_check: bool = False,
     old: Collection[int] = (),
 ) -> Opening:
@@ -74,37 +74,37 @@ def opening(
     done: None before the end of a run. observed: the present, if the rest is predicted.
     old: the numbers of the problems that the operator has read about before the repairs.
     """
-    now = observed or (judgement, cluster)
+    now = observed or (diagnosis, cluster)
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
     problems = _headlines(numbering.present, names, ", after a reboot" if cluster.asks_next_boot else "", old)
-    if isinstance(judgement, RebootJudgement):
-        return Opening(_of_reboot(judgement.outlook, names), problems, _after_reboot(judgement.outlook, names))
-    preview = " This preview has changed nothing." if is_check or judgement.forecast else ""
+    if isinstance(diagnosis, RebootDiagnosis):
+        return Opening(_of_reboot(diagnosis.outlook, names), problems, _after_reboot(diagnosis.outlook, names))
+    preview = " This preview has changed nothing." if is_check or diagnosis.forecast else ""
     if cluster.asks_next_boot:
         return Opening(f"{'Something' if problems else 'Nothing'} is in the way of a reboot.{preview}", problems, "")
-    state = _state(now[0]) + preview if preview or done is None else _after_run(judgement, done)
+    state = _state(now[0]) + preview if preview or done is None else _after_run(diagnosis, done)
     workloads = census(*now)
     if workloads is not None and workloads.down:  # first, so that no line break can part it from the first line
         state = f"{workloads.down} {state}"
     return Opening(state, problems, " ".join(_applications(*now)))
 
 
-def _state(judgement: Judgement) -> str:
+def _state(diagnosis: Diagnosis) -> str:
     """Say in one sentence how the cluster is."""
-    return f"The cluster {_condition(judgement)}."
+    return f"The cluster {_condition(diagnosis)}."
 
 
-def _condition(judgement: Judgement, still: str = "") -> str:
+def _condition(diagnosis: Diagnosis, still: str = "") -> str:
     """Return what follows the words "The cluster"."""
-    if critical := judgement.critical:
+    if critical := diagnosis.critical:
         if all(each.code in _UNSEEN for each in critical):
             return "could not be inspected completely"
         return f"is {still}{'not healthy' if all(map(_is_beside_cluster, critical)) else 'broken'}"
-    if judgement.unproven:
+    if diagnosis.unproven:
         return "is not proven healthy, because a vital check has no result"
-    if any(each.severity == "warning" for each in judgement.findings):
+    if any(each.severity == "warning" for each in diagnosis.findings):
         return "works, but needs your attention"
-    return "is healthy, apart from what you have accepted" if judgement.accepted else "is healthy"
+    return "is healthy, apart from what you have accepted" if diagnosis.accepted else "is healthy"
 
 
 def _is_beside_cluster(finding: Finding) -> bool:
@@ -112,16 +112,16 @@ def _is_beside_cluster(finding: Finding) -> bool:
     return isinstance(finding, SiteFinding) or finding.code.startswith("workload.")
 
 
-def _after_run(judgement: Judgement, done: Collection[StepReport]) -> str:
+def _after_run(diagnosis: Diagnosis, done: Collection[StepReport]) -> str:
     """Say how the cluster is at the end of a run, and whether the run has repaired anything."""
     if any(step.state == "done" for step in done):
-        state = f"After this run's repairs, the cluster {_condition(judgement, 'still ')}."
-    elif judgement.critical:
+        state = f"After this run's repairs, the cluster {_condition(diagnosis, 'still ')}."
+    elif diagnosis.critical:
         result = "The repairs of this run did not succeed." if done else "This run has repaired nothing."
-        return f"{_state(judgement)} {result}"
+        return f"{_state(diagnosis)} {result}"
     else:
-        state = _state(judgement)
-    is_undone = end(judgement, 0, done, repairs=True)[0] == "undone"
+        state = _state(diagnosis)
+    is_undone = end(diagnosis, 0, done, repairs=True)[0] == "undone"
     return f"{state} A repair has failed or was refused." if is_undone else state
 
 
@@ -142,9 +142,9 @@ def _headlines(problems: Sequence[Problem], names: NodeNames, when: str, old: Co
     return (*lines, *rest)
 
 
-def _applications(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
+def _applications(diagnosis: Diagnosis, cluster: Cluster) -> Iterator[str]:
     """Yield sentences on which workloads run, and on what fails for them."""
-    workloads, harm = census(judgement, cluster), list(_harm(judgement, cluster))
+    workloads, harm = census(diagnosis, cluster), list(_harm(diagnosis, cluster))
     if workloads is not None and workloads.total and not workloads.not_ready and not workloads.unread:
         yield f"Every workload has its pods{f', but {harm.pop(0)}' if harm else ''}."
     else:
@@ -152,10 +152,10 @@ def _applications(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
     yield from (f"{each[0].upper()}{each[1:]}." for each in harm)
 
 
-def _harm(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
+def _harm(diagnosis: Diagnosis, cluster: Cluster) -> Iterator[str]:
     """Yield clauses on what fails for the applications."""
-    failing = {row.function for row in table(cluster, judgement.findings) if row.state == "fails"}
-    without_api = {each.host for each in judgement.findings if each.code in _NO_API}
+    failing = {row.function for row in table(cluster, diagnosis.findings) if row.state == "fails"}
+    without_api = {each.host for each in diagnosis.findings if each.code in _NO_API}
     if cluster.masters and all(node.name in without_api for node in cluster.masters):
         yield "without a working API server, nothing can be deployed, and no lost pod is replaced"
     elif "write" in failing:
@@ -166,7 +166,7 @@ def _harm(judgement: Judgement, cluster: Cluster) -> Iterator[str]:
         yield f"some pods cannot {_joined(lost, 'or')}"
     if "node_port" in failing:
         yield "a NodePort does not answer on every node"
-    if any(each.code == "workload.url_failed" for each in judgement.findings):
+    if any(each.code == "workload.url_failed" for each in diagnosis.findings):
         yield "not every required URL answers"
 
 

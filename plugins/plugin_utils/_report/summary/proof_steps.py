@@ -30,14 +30,16 @@ def way_to_prove(
         if all(each.code == "node.canary_failed" for each in unproven):
             text += f", or go without this proof with -e {_SWITCH}=false"
         return f"{text}. Then run:", tuple(again)
-    excused = [q for each in answers_of(cluster, first.host) if each.proof.is_excused for q in each.questions]
+    maybe_forbidden = [
+        q for each in answers_of(cluster, first.host) if each.proof.may_be_forbidden for q in each.requests
+    ]
     hosts = names.short(list(dict.fromkeys(each.host for each in unproven if each.code == first.code)))
     text = f"Network policies may forbid the test requests of the pods on {hosts}, so their network is not proven."
-    if canary and (excused or canary.has_policies):
-        policy = next((f" ({each.policy})" for each in excused if each.is_of_canary), "")
+    if canary and (maybe_forbidden or canary.has_policies):
+        policy = next((f" ({each.policy})" for each in maybe_forbidden if each.is_of_canary), "")
         text += f" Let {_CANARIES} reach each other, the API server and DNS{policy}. Then run:"
         return text, tuple(again)
-    if not excused:
+    if not maybe_forbidden:
         return None
     text += " Send them from test pods in kube-system instead, with a diagnosis with --tags canary, or with a recovery:"
     return text, rerun.with_values(again, {_SWITCH: "true"}) if _SWITCH in " ".join(again) else tuple(again)

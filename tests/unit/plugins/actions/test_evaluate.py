@@ -30,7 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.s
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import diagnosis
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
@@ -51,8 +51,8 @@ class Replay:
         self.groups = {role: [n.name for n in hosts if role in n.groups] for role in ("masters", "workers", "etcd")}
         monkeypatch.setattr(RunStore, "of_this_run", lambda: self.store)
         monkeypatch.setattr(ActionBase, "run", lambda *__: {})
-        monkeypatch.setattr(judgement, "datetime", SimpleNamespace(now=lambda zone: recorded.now))
-        monkeypatch.setattr(unplanned, "look", self.look)
+        monkeypatch.setattr(diagnosis, "datetime", SimpleNamespace(now=lambda zone: recorded.now))
+        monkeypatch.setattr(unplanned, "inspect_hosts", self.inspect_hosts)
         monkeypatch.setattr(read, "in_parallel", lambda names, do: [do(name) for name in names])
         monkeypatch.setattr(evaluate, "READS", [replace(each, read=self._answer(each)) for each in read.READS])
 
@@ -64,14 +64,14 @@ class Replay:
 
         return answer
 
-    def look(self, action, hosts, variables, sections=LAYERS, max_age=0):
+    def inspect_hosts(self, action, hosts, variables, sections=LAYERS, max_age=0):
         for node in map(self.recorded.node, hosts):
             unread = [*OF_NODES, *{"boot"}.difference(sections)]
             self.store.put_node(replace(node, **dict.fromkeys(unread)))
 
     def recovery(self, settings, purpose="plan"):
         """Judge as the first play of a recovery does, or of repair-reboot."""
-        self.look(None, [node.name for node in self.recorded.hosts], {}, (*LAYERS, "boot"))
+        self.inspect_hosts(None, [node.name for node in self.recorded.hosts], {}, (*LAYERS, "boot"))
         self.store.put_note("boot", self.recorded.asks_next_boot)
         return evaluate.evaluate(SimpleNamespace(variables={}), read.Scope(purpose, self.groups, settings))[0]
 
@@ -121,7 +121,7 @@ def cases():
         *(*archives, captured("current", "power-loss"), captured("current", "units"), refusing(), lab("thirteen")),
         with_boot(lab(), paths={"/usr/bin/kubelet": "missing"}, stamps={"/usr/bin/kubelet": (0, 0)}),
     ):
-        planned = judgement.judged(judgement.after_boot(cluster) if cluster.asks_next_boot else cluster)
+        planned = diagnosis.diagnosed(diagnosis.after_boot(cluster) if cluster.asks_next_boot else cluster)
         for repair in (*planned.steps, *planned.refusals):
             if repair.kind.startswith("boot_") or not cluster.asks_next_boot:
                 found.setdefault(repair.kind, (cluster, repair.host))
@@ -177,7 +177,7 @@ def test_the_next_boot_ends_with_the_module_that_asked_about_it(monkeypatch, tmp
 def test_a_healthy_cluster_only_has_its_pods_asked_and_its_workloads_listed(monkeypatch, tmp_path):
     run = Replay(HEALTHY, monkeypatch, tmp_path)
     run.store.put_note("site-checks", {})
-    assert run.recovery({}, "diagnosis").unknown == judgement.judged(HEALTHY).unknown
+    assert run.recovery({}, "diagnosis").unknown == diagnosis.diagnosed(HEALTHY).unknown
     assert run.made == ["asked", "applications"]
 
 

@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.encry
     opener,
     read,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import PartFailed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import ScriptFailed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.encryption import (
     encryption_rewrite_apply as encryption_rewrite,
 )
@@ -308,7 +308,7 @@ def test_the_room_for_a_defragmentation_counts_after_the_compaction(monkeypatch:
     monkeypatch.setattr(etcd_defragment, "wait", lambda seconds, attempt: attempt())
     parts = etcd_defragment.apply(Work(node), planned("etcd_defragment", {**PEER, "room": {"1": 500 << 20}}))
     next(parts)
-    with pytest.raises(PartFailed, match="free 400") if left > 500 else nullcontext():
+    with pytest.raises(ScriptFailed, match="free 400") if left > 500 else nullcontext():
         next(parts)
     assert ("defragment" in asked) is (left < 500)
 

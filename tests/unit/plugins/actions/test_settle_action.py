@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.action import settle
 from ansible_collections.kuberevive.cluster.plugins.action.settle import ActionModule
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption.encryption import EncryptionFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import wait_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import wait_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node

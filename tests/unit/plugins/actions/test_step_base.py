@@ -14,9 +14,9 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 from builders.work import planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import look, step_base
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import inspection, step_base
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -24,13 +24,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 
-def outcome(stdout: str, rc: int = 0) -> Part:
+def outcome(stdout: str, rc: int = 0) -> StepResult:
     step = StepBase.__new__(StepBase)  # needs no connection
     return step.outcome(Answer(rc, stdout, ""), "repair it")
 
 
 def test_done_is_done() -> None:
-    assert outcome("@changed\n@did wrote a\n@done\n") == Part(changed=True, lines=("wrote a",))
+    assert outcome("@changed\n@did wrote a\n@done\n") == StepResult(changed=True, lines=("wrote a",))
 
 
 @pytest.mark.parametrize(
@@ -101,10 +101,12 @@ def test_a_node_that_froze_while_it_was_looked_at_is_one_that_cannot_be_reached(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     """Without this checkout's ansible.cfg SSH waits for hours."""
-    monkeypatch.setattr(look, "_PATIENCE", 1)
+    monkeypatch.setattr(inspection, "_PATIENCE", 1)
     action = looking(monkeypatch, tmp_path, lambda *_, **__: time.sleep(20))
     began = time.monotonic()
-    node, _ = look.look(action, ["m1"], {"inventory_hostname": "m1", "groups": {"masters": ["m1"]}}, ("host",))
+    node, _ = inspection.inspect_hosts(
+        action, ["m1"], {"inventory_hostname": "m1", "groups": {"masters": ["m1"]}}, ("host",)
+    )
     assert (node.reachable, node.why) == (False, "no answer within 1 s")
     assert time.monotonic() - began < 5
 
@@ -112,10 +114,12 @@ def test_a_node_that_froze_while_it_was_looked_at_is_one_that_cannot_be_reached(
 def test_whom_the_limit_leaves_out_is_known_in_later_plays_as_well(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    monkeypatch.setattr(look, "_ask", lambda action, host, *_: (Node(host, ("masters",), sections={"host": "ok"}), 0))
+    monkeypatch.setattr(
+        inspection, "_ask", lambda action, host, *_: (Node(host, ("masters",), sections={"host": "ok"}), 0)
+    )
     action = looking(monkeypatch, tmp_path, lambda *_, **__: {})
     for hosts, asked in ((["m1", "m3"], "m1"), (["m1", "m3"], "m2"), (["m3"], "m1"), (["m3"], "m3")):
-        look.look(action, [asked], {"inventory_hostname": hosts[0], "ansible_play_hosts_all": hosts})
+        inspection.inspect_hosts(action, [asked], {"inventory_hostname": hosts[0], "ansible_play_hosts_all": hosts})
     store = RunStore(tmp_path)
     assert {name: (store.node(name) or Node("", ())).outside for name in ("m1", "m2", "m3")} == {
         "m1": False,
@@ -142,7 +146,7 @@ def test_what_other_nodes_steps_speak_against_is_not_begun(
     monkeypatch.setattr(RunStore, "of_this_run", lambda: store)
     monkeypatch.setattr(ActionBase, "run", lambda *arguments: {})
     monkeypatch.setattr(StepBase, "KIND", "component_restart")
-    monkeypatch.setattr(StepBase, "apply", lambda *arguments: iter([Part(changed=True, lines=("ended it",))]))
+    monkeypatch.setattr(StepBase, "apply", lambda *arguments: iter([StepResult(changed=True, lines=("ended it",))]))
     step = StepBase.__new__(StepBase)
     reported = to_plain(planned("component_restart", dict(args), "m2"))
     step._task = SimpleNamespace(args={"step": reported}, check_mode=False)

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
 
@@ -22,9 +22,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.p
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck, wait_args
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import stuck, wait_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Node, facts_of
 
 PROXY = Workload("DaemonSet", "kube-proxy", 4, 4)
 
@@ -45,7 +45,7 @@ def cluster(*workloads: Workload, up: int = 900) -> Cluster:
 
 
 def found(subject: Cluster) -> list[tuple[str, str, str]]:
-    return [(f.code, f.severity, f.summary) for f in judge(subject)[0] if f.code.startswith("addon.")]
+    return [(f.code, f.severity, f.summary) for f in diagnose(subject)[0] if f.code.startswith("addon.")]
 
 
 @pytest.mark.parametrize(
@@ -76,16 +76,16 @@ def test_what_all_pods_need(workloads: tuple[Workload, ...], codes: list[tuple[s
 
 def test_a_finding_about_a_workload_names_it_instead_of_the_node_that_has_read_it() -> None:
     broken = cluster(PROXY, Workload("Deployment", "coredns", 0, 2))
-    judgement = judged(broken)
-    (finding,) = (finding for finding in judgement.findings if finding.code == "addon.not_ready")
+    diagnosis = diagnosed(broken)
+    (finding,) = (finding for finding in diagnosis.findings if finding.code == "addon.not_ready")
     assert (finding.host, finding.object) == ("m1", "deployment/kube-system/coredns")
-    assert "addon.not_ready on deployment/kube-system/coredns:" in as_text(judgement, broken, show="diagnosis")
+    assert "addon.not_ready on deployment/kube-system/coredns:" in as_text(diagnosis, broken, show="diagnosis")
 
 
 def test_while_pods_may_be_starting_nothing_is_said() -> None:
     silent = (PROXY, Workload("Deployment", "coredns", 0, 2))
     assert found(cluster(*silent, up=60)) == []
-    states = {o.state for o in judge(cluster())[1] if o.code == "addon.not_ready"}
+    states = {o.state for o in diagnose(cluster())[1] if o.code == "addon.not_ready"}
     assert "could_not_tell" in states
 
 
@@ -124,7 +124,7 @@ def test_an_addon_that_was_deleted_with_its_config_map(
         maps = tuple(name for name in seen.config_maps if not name.endswith(("/coredns", "/kube-proxy")))
         roles = {name: each for name, each in seen.objects.items() if has_role or "coredns" not in name}
         subject = changed(subject, master.name, "rbac", config_maps=maps, objects=roles)
-    assert [(f.severity, f.repair) for f in judge(subject)[0] if f.code == "addon.missing"] == wanted
+    assert [(f.severity, f.repair) for f in diagnose(subject)[0] if f.code == "addon.missing"] == wanted
     calico = changed(subject, "w1", "kubelet", needs=PodNeeds(network_config="/etc/cni/net.d/10-calico.conflist"))
     assert [summary for _, _, summary in found(calico) if "kube-proxy" in summary] == []
 
@@ -147,7 +147,7 @@ def test_a_mirror_pod_shows_what_runs(status: str | None, up: int, name: str, st
     subject = changed(
         changed(cluster(PROXY, up=up), "m1", "kubelet", active_for=900), "m1", "controllers", pods=listed, pods_of=name
     )
-    assert [o.state for o in judge(subject)[1] if (o.code, o.host) == ("node.mirror_pod_outdated", "m1")] == [state]
+    assert [o.state for o in diagnose(subject)[1] if (o.code, o.host) == ("node.mirror_pod_outdated", "m1")] == [state]
 
 
 @pytest.mark.parametrize(
@@ -185,8 +185,8 @@ def test_after_a_repair_the_run_waits_for_them(
 ) -> None:
     """The API servers kept running, and the only worker has just been repaired."""
     subject = cluster(PROXY, Workload("Deployment", "coredns", 0, 2))
-    findings = tuple(f for f in judge(subject)[0] if f.code == "addon.not_ready")
-    assert (len(findings), stuck(findings), cannot_settle(Judgement(findings, (), (), ()))) == (1, "", False)
+    findings = tuple(f for f in diagnose(subject)[0] if f.code == "addon.not_ready")
+    assert (len(findings), stuck(findings), cannot_settle(Diagnosis(findings, (), (), ()))) == (1, "", False)
     proxy, dns = wait_args(subject.nodes[0], list(subject.nodes), subject.now)["addons"]
     machine = Machine(tmp_path, shell)
     machine.answers({f"GET {proxy}": [(200, '{"numberReady":4}')], f"GET {dns}": [(200, status)]})

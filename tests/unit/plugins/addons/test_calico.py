@@ -19,12 +19,12 @@ def ended(reason):
     ["Calico node 'w2' is already using the IPv4 address 10.0.0.7.", "Couldn't autodetect an IPv4 address."],
 )
 def test_the_reason_is_the_last_warning(reason):
-    assert ended(reason).judged().summary.endswith(f"keeps exiting: {reason}")
+    assert ended(reason).diagnosed().summary.endswith(f"keeps exiting: {reason}")
 
 
 def test_a_rejected_login_is_not_blamed_on_a_new_image():
     world = ended("Connection to the datastore is unauthorized error=connection is unauthorized: Unauthorized")
-    assert world.revised({"image": "own:2"}).judged() is None
+    assert world.revised({"image": "own:2"}).diagnosed() is None
 
 
 @pytest.mark.parametrize("error", ["bird: Mesh_10_0_0_2: Error: Hold timer expired", "bird: Cannot open a socket"])
@@ -32,5 +32,5 @@ def test_routine_lines_of_bird_are_no_complaint(error):
     lines = (error, "bird: Mesh_10_0_0_2: State changed to start", "bird: Reconfigured")
     world = World("", "calico-node").down("Running")
     world.logs = [f"\n{ago(20)} stdout F ".join(lines)]
-    world.judged()
+    world.diagnosed()
     assert [each.partition("w1: ")[2] for each in last_words(world.cluster, "kube-system/calico-node")][-1] == error

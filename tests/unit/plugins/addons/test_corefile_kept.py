@@ -31,7 +31,7 @@ def correction(text, said, applied=""):
     world.map["metadata"]["annotations"] = {
         "kubectl.kubernetes.io/last-applied-configuration": {"data": {"Corefile": applied}}
     }
-    edits = edits_for(found := world.judged(), world.cluster)
+    edits = edits_for(found := world.diagnosed(), world.cluster)
     assert "of Corefile" in found.summary
     return edits[0].fields[0].new if edits else None
 
@@ -105,7 +105,7 @@ def test_the_line_that_was_applied_comes_back(old, new, said):
 def test_a_plugin_that_may_keep_names_from_being_answered_stays(old, new, right):
     world = World(SITE.replace(old, new))
     world.dns = "error"
-    found = world.judged()
+    found = world.diagnosed()
     assert "can keep names of cluster.local from being answered" in found.summary
     assert next((each.fields[0].new for each in edits_for(found, world.cluster)), None) == right
 

@@ -1,4 +1,4 @@
-"""Why an add-on fails: from the answers of the second look to the finding, its diff and its repair."""
+"""Why an add-on fails: from the answers of the follow-up read to the finding, its diff and its repair."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from functools import cache
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.addons_read import is_known, read_addons
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons import corefile
@@ -18,7 +18,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addon
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.suspects import nodes_to_ask
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.roles import CODES
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
@@ -108,19 +111,19 @@ class World:
             node, kubelet=replace(node.kubelet, active_for=900, needs=replace(node.kubelet.needs, pods=pods))
         )
 
-    def judged(self):
-        question = Question("dns", "w1", "a/b", 9, "10.244.3.2", "10.96.0.10", 53, "udp", self.dns)
-        asked = {"w1": Asked((question,))} if self.dns else {}
+    def diagnosed(self):
+        question = PodRequest("dns", "w1", "a/b", 9, "10.244.3.2", "10.96.0.10", 53, "udp", self.dns)
+        asked = {"w1": RequestResults((question,))} if self.dns else {}
         first = replace(healthy(), nodes=tuple(map(self._seen, healthy().nodes)), asked=asked)
         facts = {host: read_addons(self._ask, first, host, pods) for host, pods in nodes_to_ask(first, ()).items()}
         self.cluster = replace(first, nodes=tuple(replace(n, addons=facts.get(n.name)) for n in first.nodes))
         assert all(is_known(self.cluster, host) for host in facts)
-        self.findings, self.outcomes = judge(self.cluster)
+        self.findings, self.outcomes = diagnose(self.cluster)
         assert not [each.why for each in self.outcomes if "itself failed" in each.why]
         return next((each for each in self.findings if each.code in CODES), None)
 
     def diff(self):
-        found = self.judged()
+        found = self.diagnosed()
         return found and [line for each in edits_for(found, self.cluster) for line in each.diff[1:]]
 
 
@@ -130,7 +133,7 @@ def test_a_healthy_cluster_gets_no_second_look():
 
 def test_the_line_is_the_first_finding_and_its_repair_needs_consent():
     world = World(UPSTREAM).crashes(UNKNOWN)
-    found = world.judged()
+    found = world.diagnosed()
     assert (found, found.severity, found.settling) == (world.findings[0], "critical", False)
     assert "line 9 (upstream) of Corefile in ConfigMap kube-system/coredns" in found.summary
     assert {each.cause for each in world.findings[1:]} == {found.id}
@@ -165,7 +168,7 @@ def test_the_line_is_the_first_finding_and_its_repair_needs_consent():
 )
 def test_a_line_whose_right_text_nothing_shows_is_named_and_not_corrected(old, new, said):
     world = World(USUAL.replace(old, new)).crashes(said)
-    assert "of Corefile in ConfigMap kube-system/coredns" in world.judged().summary
+    assert "of Corefile in ConfigMap kube-system/coredns" in world.diagnosed().summary
     assert world.diff() == []
 
 
@@ -178,7 +181,7 @@ def test_a_line_whose_right_text_nothing_shows_is_named_and_not_corrected(old, n
 )
 def test_a_plugin_that_coredns_has_retired_is_replaced_or_removed(old, new, said):
     world = World(USUAL.replace(old, new)).crashes(said)
-    assert edits_for(world.judged(), world.cluster)[0].fields[0].new == USUAL
+    assert edits_for(world.diagnosed(), world.cluster)[0].fields[0].new == USUAL
 
 
 @pytest.mark.parametrize(
@@ -245,7 +248,7 @@ def test_a_file_in_a_wrapped_error_leads_to_its_line():
     said = "invalid configuration: unable to read ca /a/caa.crt due to open /a/caa.crt: no such file or directory"
     assert (
         "line 2 (ca: /a/caa.crt)"
-        in World("a: 1\nca: /a/caa.crt\n", "kube-proxy", "conf").crashes(said).judged().summary
+        in World("a: 1\nca: /a/caa.crt\n", "kube-proxy", "conf").crashes(said).diagnosed().summary
     )
 
 
@@ -258,21 +261,23 @@ def test_only_the_named_line_returns_to_what_was_applied():
 
 @pytest.mark.parametrize(("said", "before"), [(UNKNOWN, "another error"), ("dial tcp 10.96.0.1:443: i/o timeout", "")])
 def test_a_single_error_or_that_of_a_server_is_no_cause(said, before):
-    assert World(UPSTREAM).crashes(said, before).judged() is None
+    assert World(UPSTREAM).crashes(said, before).diagnosed() is None
 
 
 def test_a_failed_query_in_the_log_is_not_why_the_name_server_ended():
     assert (
-        World().crashes("[ERROR] plugin/errors: 2 1.2. HINFO: read udp 10.244.0.4:9->10.0.0.1:53: i/o timeout").judged()
+        World()
+        .crashes("[ERROR] plugin/errors: 2 1.2. HINFO: read udp 10.244.0.4:9->10.0.0.1:53: i/o timeout")
+        .diagnosed()
         is None
     )
 
 
 def test_the_last_exit_is_no_cause_while_the_image_is_missing():
     world = World(UPSTREAM).crashes(UNKNOWN)
-    assert world.judged()
+    assert world.diagnosed()
     world.state["state"] = {"waiting": {"reason": "ImagePullBackOff"}}
-    assert world.judged() is None
+    assert world.diagnosed() is None
 
 
 def test_a_line_number_of_an_earlier_file_removes_nothing():
@@ -281,7 +286,7 @@ def test_a_line_number_of_an_earlier_file_removes_nothing():
 
 def test_the_state_of_the_host_is_not_blamed_on_an_edit():
     world = World("", "kube-proxy").revised({"image": "own:2"}).crashes("failed complete: too many open files")
-    found = world.judged()
+    found = world.diagnosed()
     assert (found.host, found.repair) == ("w1", "")
     assert "fs.inotify" in advice_for(found, world.cluster).text
 
@@ -302,20 +307,20 @@ def test_a_revision_is_blamed_only_for_what_it_can_cause(edit, age, state, is_bl
 
 
 def test_a_rollout_that_is_only_slow_is_not_blamed():
-    assert World("", "kube-proxy").revised(pod={"volumes": []}).down("ContainerCreating").judged() is None
+    assert World("", "kube-proxy").revised(pod={"volumes": []}).down("ContainerCreating").diagnosed() is None
 
 
 @pytest.mark.parametrize(("dns", "severity"), [("answered", "warning"), ("timeout", "critical")])
 def test_dns_in_a_namespace_of_its_own_is_only_an_outage_if_names_fail(dns, severity):
     world = World(UPSTREAM, space="coredns").crashes(UNKNOWN)
     world.dns = dns
-    assert world.judged().severity == severity
+    assert world.diagnosed().severity == severity
 
 
 @pytest.mark.parametrize("name", ["coredns", "kube-proxy", "canal", "speaker"])
 def test_an_application_with_the_name_of_an_add_on_is_no_add_on(name):
     world = World(UPSTREAM, name=name, space="shop").crashes(UNKNOWN)
-    assert world.judged() is None
+    assert world.diagnosed() is None
     assert not [each for each in world.findings if (each.host, each.severity) == ("w1", "critical")]
 
 
@@ -336,12 +341,12 @@ def test_an_add_on_without_pods():
     world.workload["spec"]["replicas"] = world.workload["status"]["readyReplicas"] = 0
     assert world.diff() == ["- spec.replicas: 0", "+ spec.replicas: 2"]
     world.dns = "answered"
-    assert world.judged() is None
+    assert world.diagnosed() is None
     world = World("", "kube-proxy").revised(pod={"nodeSelector": {"pool": "blue"}})
     world.workload["status"]["desiredNumberScheduled"] = 0
     assert world.diff() == ['- spec.template.spec.nodeSelector: {"pool": "blue"}']
     world.revisions, world.pod["nodeSelector"] = [], {"kubernetes.io/os": "linux"}
-    assert world.judged() is None
+    assert world.diagnosed() is None
 
 
 @pytest.mark.parametrize("edit", [{"port": 54}, {"targetPort": 5353}, {"selector": {"a": "b"}}, {"selector": None}])
@@ -358,18 +363,20 @@ def test_answers_by_the_old_rules_of_a_stopped_proxy_do_not_clear_the_service(pr
     world, proxy = World(), World("", "kube-proxy").workload
     proxy["status"] = {"desiredNumberScheduled": 4, "numberReady": proxies}
     world.daemons, world.dns, world.services[0]["spec"]["selector"] = [proxy], "answered", {"a": "b"}
-    world.judged()
+    world.diagnosed()
     assert ("addon.dns_broken" in {each.code for each in world.findings}) is is_named
 
 
 def test_deleted_objects_are_created_again_but_unread_ones_are_not():
     world = World()
     world.services, world.dns = [], "timeout"
-    assert edits_for(world.judged(), world.cluster)[0].creates["spec"]["clusterIP"] == "10.96.0.10"
+    assert edits_for(world.diagnosed(), world.cluster)[0].creates["spec"]["clusterIP"] == "10.96.0.10"
     world.map = None
-    assert edits_for(world.down("ContainerCreating").judged(), world.cluster)[0].creates["data"] == {"Corefile": USUAL}
+    assert edits_for(world.down("ContainerCreating").diagnosed(), world.cluster)[0].creates["data"] == {
+        "Corefile": USUAL
+    }
     world.code = 503
-    assert world.judged() is None
+    assert world.diagnosed() is None
     assert ("addon.failing", "could_not_tell") in {(each.code, each.state) for each in world.outcomes}
 
 
@@ -384,7 +391,7 @@ def test_deleted_objects_are_created_again_but_unread_ones_are_not():
 def test_owners_and_secrets(about, more, words, repair):
     world = World(UPSTREAM + more).crashes(UNKNOWN)
     world.map["metadata"].update(about)
-    found = world.judged()
+    found = world.diagnosed()
     assert words in "\n".join(found.evidence)
     assert (found.repair, advice_for(found, world.cluster).command) == (
         repair,

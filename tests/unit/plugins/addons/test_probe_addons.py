@@ -7,7 +7,7 @@ import json
 import os
 
 import pytest
-from builders.probe_functions import probe_section, second_look, tool
+from builders.probe_functions import follow_up_script, probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import parse
 
@@ -32,7 +32,9 @@ def test_last_words_and_the_configuration_of_earlier_pods(tmp_path, shell):
         os.utime(tmp_path / name, (second, second))
     tools = tool(tmp_path / "bin", "ip", "echo '3: cni0    inet 10.244.1.1/24 brd 10.244.1.255'")
     given = f"KUBELET_TEXT=--cni-conf-dir={tmp_path}/net.d KR_SET_PODS=a_dns KR_UNIT_DIRS="
-    section = probe_section(shell, f"{second_look(tmp_path)}\n{given}\nkr_section_addon_node", tools, root=tmp_path)
+    section = probe_section(
+        shell, f"{follow_up_script(tmp_path)}\n{given}\nkr_section_addon_node", tools, root=tmp_path
+    )
     section.outputs = {name.removeprefix(str(tmp_path)): each for name, each in section.outputs.items()}
     facts = parse(section)
     assert [(each.pod, each.lines[-1].text) for each in facts.words] == [("a/dns", "wrong password=blanked")]

@@ -1,4 +1,4 @@
-"""What is ready in another pod is not blamed for one node's failure. A question names pods and managers."""
+"""What is ready in another pod is not blamed for one node's failure. A request names pods and managers."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from test_faults import UNKNOWN, UPSTREAM, World, ago
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 
 NO_ADDRESS = "no valid IPv4 addresses found on the host interfaces"
 HASHES = ("controller-revision-hash", "pod-template-hash")
@@ -50,7 +50,7 @@ EDITS = [{"image": "own:2"}, {"args": ["--new"]}, {"env": [{"name": "IP", "value
 @pytest.mark.parametrize("edit", EDITS)
 def test_a_revision_with_a_ready_pod_is_not_blamed(name, edit):
     world = Fleet(name=name).revised(edit, age=20 * 3600).crashes(NO_ADDRESS).beside(ready(), ready(1))
-    found = world.judged()
+    found = world.diagnosed()
     assert (found.host, found.repair, world.diff()) == ("w1", "", [])
     assert f"its pod on w1 keeps exiting: {NO_ADDRESS}; the same revision is ready elsewhere" in found.summary
 
@@ -70,7 +70,7 @@ def test_a_large_daemonset_is_judged_by_its_counts(updated, is_blamed):
 
 def test_an_image_that_one_node_cannot_pull_is_named_there():
     world = Fleet(name="kube-proxy").revised(EDITS[0]).down("ImagePullBackOff").beside(ready())
-    assert world.judged() is None
+    assert world.diagnosed() is None
     assert [(f.host, "ImagePullBackOff" in f.summary) for f in world.findings if f.severity == "critical"] == [
         ("w1", True)
     ]
@@ -79,7 +79,7 @@ def test_an_image_that_one_node_cannot_pull_is_named_there():
 def test_a_container_that_cannot_start_on_one_node_has_the_runtimes_error():
     last = {"terminated": {"reason": "StartError", "message": "exec: stat /bin/proxy: no such file or directory"}}
     world = Fleet(name="kube-proxy").revised(EDITS[0]).down("CrashLoopBackOff", lastState=last).beside(ready())
-    assert world.judged() is None
+    assert world.diagnosed() is None
     (found,) = (each for each in world.findings if each.severity == "critical")
     assert f"kube-system/p on w1: {last['terminated']['message']}" in found.evidence
 
@@ -99,7 +99,7 @@ def test_a_configmap_is_proven_by_a_pod_that_has_started_with_it(since, is_blame
 @pytest.mark.parametrize(("others", "is_edited"), [((ready(revision=1),), False), ((), True)])
 def test_the_template_of_a_storage_driver_with_a_ready_pod_is_only_named(others, is_edited):
     world = Fleet(name="longhorn-manager").revised(EDITS[0]).crashes("no iscsiadm").beside(*others)
-    assert "image of DaemonSet" in world.judged().summary
+    assert "image of DaemonSet" in world.diagnosed().summary
     assert bool(world.diff()) == is_edited
 
 
@@ -135,22 +135,22 @@ FLUX = {"kustomize.toolkit.fluxcd.io/name": "infra", "kustomize.toolkit.fluxcd.i
 def test_the_question_and_the_end_say_who_will_undo_the_edit(about, managers):
     world = Fleet(name="calico-node").revised(EDITS[0]).crashes(NO_ADDRESS).beside(ready(1), ready(1))
     world.workload["metadata"] |= about
-    world.judged()
+    world.diagnosed()
     (question,) = (each for each in plan(world.cluster, world.findings)[1] if each.kind == "object_change")
     assert "3 pods of DaemonSet kube-system/calico-node will restart, of which 2 are ready now" in question.reason
     assert ("Nothing shows that Helm, Flux, Argo CD" in question.reason) == (not managers)
     (step,), __ = plan(replace(world.cluster, allow=frozenset([question.consent])), world.findings)
-    lines = StepReport.of(step, "done", Part(changed=True)).lines
+    lines = StepReport.of(step, "done", StepResult(changed=True)).lines
     assert [each.partition(" daemonset/")[0].rpartition(" ")[0] for each in lines] == managers
     assert all(each[1:] in question.reason for each in lines)
-    assert StepReport.of(step, "failed", Part(changed=True, failed="taken back")).lines == ()
+    assert StepReport.of(step, "failed", StepResult(changed=True, failed="taken back")).lines == ()
 
 
 def test_an_operators_workload_names_the_operator_and_gets_no_edit():
     world = Fleet(name="calico-node").revised(EDITS[0]).crashes(NO_ADDRESS)
     world.workload["metadata"]["ownerReferences"] = [{"kind": "Installation", "name": "default"}]
     assert world.diff() == []
-    assert any("Installation default owns" in line for line in world.judged().evidence)
+    assert any("Installation default owns" in line for line in world.diagnosed().evidence)
 
 
 class Gated(World):
@@ -169,6 +169,6 @@ class Gated(World):
 
 def test_the_question_about_a_webhook_names_its_manager():
     world = Gated().down("Pending")
-    world.judged()
+    world.diagnosed()
     (question,) = (each for each in plan(world.cluster, world.findings)[1] if each.kind == "webhook_ignore")
     assert "Flux (Kustomization flux/infra) manages validatingwebhookconfiguration/gate" in question.reason

@@ -17,7 +17,7 @@ from builders.controller_nodes import (
     found,
     unknown,
 )
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
@@ -96,7 +96,7 @@ def held_back() -> ApiserverFacts:
 
 def test_backoff_is_ended_where_its_cause_is_gone() -> None:
     given = cluster(m1={"apiserver": held_back()})
-    steps, refusals = plan(given, judge(given, LAYERS)[0])
+    steps, refusals = plan(given, diagnose(given, LAYERS)[0])
     assert [(s.kind, s.host, s.phase) for s in steps] == [("kubelet_backoff_reset", "m1", "apiserver")]
     assert refusals == ()
     after = KINDS["kubelet_backoff_reset"].after(given.node("m1"), steps[0].args)

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 import yaml
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_kubelet
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.health_probes import (
@@ -98,13 +98,13 @@ def master(manifest: str = MANIFEST, configuration: str = "", **changes: Any) ->
 
 
 def found(node: Node) -> dict[str, Finding]:
-    findings, _ = judge(Cluster((node,), NOW), ["apiserver"])
+    findings, _ = diagnose(Cluster((node,), NOW), ["apiserver"])
     return {f.code: f for f in findings}
 
 
 def planned(node: Node, **settings: Any) -> dict[str, Any]:
     cluster = Cluster((node,), NOW, frozenset({"repair.apply=apiserver_probes"}), settings)
-    steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
+    steps, refusals = plan(cluster, diagnose(cluster, ["apiserver"])[0])
     assert refusals == ()
     (step,) = [s for s in steps if s.kind == "apiserver_probes"]
     return dict(step.args)
@@ -170,7 +170,7 @@ def test_probes_of_an_open_port_may_ask() -> None:
 
 
 def test_the_one_that_runs_was_started_with_another_manifest() -> None:
-    _, outcomes = judge(Cluster((master(anonymous=True),), NOW), ["apiserver"])
+    _, outcomes = diagnose(Cluster((master(anonymous=True),), NOW), ["apiserver"])
     (output,) = [o.why for o in outcomes if o.code == "apiserver.probe_unauthorized"]
     assert "still accepts anonymous requests" in output
 
@@ -192,14 +192,14 @@ def test_the_probes_are_repaired_while_the_kubelet_restarts_the_api_server(liste
 )
 def test_no_path_is_opened_to_anonymous_requests_unasked(version, settings, consents):
     cluster = Cluster((master(MANIFEST.replace("v1.36.3", version)),), NOW, settings=settings)
-    steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
+    steps, refusals = plan(cluster, diagnose(cluster, ["apiserver"])[0])
     assert ([refusal.consent for refusal in refusals], bool(steps)) == (consents, not consents)
 
 
 @pytest.mark.parametrize(("version", "needs"), [("v1.36.3", ""), ("v1.31.4", "--patches")])
 def test_the_plan_names_the_other_way_and_what_its_own_leaves(version: str, needs: str) -> None:
     cluster = Cluster((master(MANIFEST.replace("v1.36.3", version)),), NOW)
-    steps, refusals = plan(cluster, judge(cluster, ["apiserver"])[0])
+    steps, refusals = plan(cluster, diagnose(cluster, ["apiserver"])[0])
     own, other, *_ = listed(steps or refusals, cluster, ("kuberevive recover",))
     assert "kubeadm join" in own.leaves[0]
     assert [text.split()[0] for text in own.needs] == needs.split()
@@ -209,7 +209,7 @@ def test_the_plan_names_the_other_way_and_what_its_own_leaves(version: str, need
 def test_no_other_way_is_offered_that_the_sites_configuration_would_refuse() -> None:
     manifest = MANIFEST.replace("--anonymous-auth=false", "--authentication-config=/etc/authn.yaml")
     cluster = Cluster((master(manifest, CONFIGURATION),), NOW)
-    (refusal,) = plan(cluster, judge(cluster, ["apiserver"])[0])[1]
+    (refusal,) = plan(cluster, diagnose(cluster, ["apiserver"])[0])[1]
     assert [each.is_proposed for each in refusal.choices] == [True]
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.wire import observe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.units import held_by, read_units
@@ -53,7 +53,7 @@ def test_a_unit_is_restarted_by_its_name_whatever_kubelet_does() -> None:
 
 
 def test_kubelets_back_off_is_not_spoken_of() -> None:
-    _, outcomes = judge(masters())
+    _, outcomes = diagnose(masters())
     reported = {o.code: o.why for o in outcomes if o.host == "m1" and o.state == "not_applicable"}
     assert (
         reported["apiserver.crash_loop_backoff"]
@@ -78,7 +78,7 @@ def test_a_stopped_unit_is_the_root_cause_and_started() -> None:
     broken = replace(
         subject, nodes=tuple(n if n.name != "m2" else replace(n, host=host, apiserver=api) for n in subject.nodes)
     )
-    findings, _ = judge(broken)
+    findings, _ = diagnose(broken)
     roots = [f.id for f in findings if not f.cause]
     assert roots == ["host.service_disabled@m2"]
     down = next(f for f in findings if f.code == "apiserver.down")

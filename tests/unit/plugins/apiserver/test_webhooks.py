@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import (
     IGNORED,
@@ -61,7 +61,7 @@ def configured(
 @pytest.mark.parametrize("ready", ["<none>", ""])
 def test_a_webhook_without_a_pod_is_ignored_only_with_consent(ready: str) -> None:
     subject = configured(ready=ready)
-    (finding,) = judge(subject)[0]
+    (finding,) = diagnose(subject)[0]
     assert (finding.code, finding.severity) == ("apiserver.webhook_unavailable", "critical")
     assert "kyverno/kyverno-svc" in finding.summary
     assert ("at least since 2026-01-02 03:04 UTC" in finding.summary) == bool(ready)  # unknown of a deleted service
@@ -79,12 +79,12 @@ def test_a_webhook_without_a_pod_is_ignored_only_with_consent(ready: str) -> Non
 
 def test_a_ready_pod_only_leads_to_a_call() -> None:
     subject = configured("Ignore", "10.244.1.5:9443", note="validate.kyverno.svc")
-    (finding,) = judge(subject)[0]
+    (finding,) = diagnose(subject)[0]
     assert (finding.code, "answer" in finding.summary) == ("apiserver.webhook_ignored", False)
     (step,), _ = plan(subject, (finding,))
     assert [(each["place"], each["name"]) for each in step.args["webhooks"]] == [(1, "validate.kyverno.svc")]
     assert list(step.args["masters"]) == ["m1", "m2", "m3"]
-    (finding,) = judge(replace(subject, attempts={("webhook_restore", "m1"): "refused"}))[0]
+    (finding,) = diagnose(replace(subject, attempts={("webhook_restore", "m1"): "refused"}))[0]
     assert (finding.code, finding.repair) == ("apiserver.webhook_bypassed", "")
 
 
@@ -102,11 +102,11 @@ def test_the_test_configuration_of_a_killed_run_is_no_webhook() -> None:
     ],
 )
 def test_a_webhook_that_harms_nobody_is_no_finding(change: dict[str, Any]) -> None:
-    assert judge(configured(**change))[0] == ()
+    assert diagnose(configured(**change))[0] == ()
 
 
 def test_it_is_not_forgotten_while_it_is_ignored() -> None:
-    (finding,) = judge(configured("Ignore", note="validate.kyverno.svc"))[0]
+    (finding,) = diagnose(configured("Ignore", note="validate.kyverno.svc"))[0]
     assert (finding.code, finding.severity, finding.repair) == ("apiserver.webhook_bypassed", "warning", "")
 
 
@@ -116,11 +116,11 @@ def test_a_service_without_an_endpoints_object_is_not_dead() -> None:
 
 def test_a_selector_that_only_lets_pods_opt_out_blocks_the_cluster() -> None:
     selector = {"matchExpressions": [{"key": "inject", "operator": "NotIn", "values": ["false"]}]}
-    assert [f.severity for f in judge(configured(objectSelector=selector))[0]] == ["critical"]
+    assert [f.severity for f in diagnose(configured(objectSelector=selector))[0]] == ["critical"]
 
 
 def test_one_that_the_cluster_can_do_without_is_a_warning() -> None:
-    assert [f.severity for f in judge(configured(resource="certificates"))[0]] == ["warning"]
+    assert [f.severity for f in diagnose(configured(resource="certificates"))[0]] == ["warning"]
 
 
 def test_the_whole_answer_is_read() -> None:
@@ -151,14 +151,14 @@ def test_the_whole_answer_is_read() -> None:
 @pytest.mark.parametrize("code", [0, 429, 500, 504])
 def test_a_service_that_could_not_be_read_is_not_dead(code: int) -> None:
     subject = configured(code=code or 1)  # 1: a time limit
-    findings, outcomes = judge(subject)
+    findings, outcomes = diagnose(subject)
     assert findings == ()
     assert "apiserver.webhook_unavailable" in {o.code for o in outcomes if o.state == "could_not_tell"}
 
 
 def test_a_webhook_for_a_few_pods_blocks_no_cluster() -> None:
     selector = {"matchLabels": {"checked": "yes"}}
-    assert [f.severity for f in judge(configured(objectSelector=selector))[0]] == ["warning"]
+    assert [f.severity for f in diagnose(configured(objectSelector=selector))[0]] == ["warning"]
 
 
 @pytest.mark.parametrize(
@@ -171,7 +171,7 @@ def test_a_webhook_for_a_few_pods_blocks_no_cluster() -> None:
     ],
 )
 def test_a_webhook_for_other_objects_or_other_namespaces_blocks_no_cluster(more: dict[str, Any]) -> None:
-    (finding,) = judge(configured(**more))[0]
+    (finding,) = diagnose(configured(**more))[0]
     assert finding.severity == "warning"
     assert "*" not in finding.summary
 
@@ -186,7 +186,7 @@ def test_a_webhook_for_other_objects_or_other_namespaces_blocks_no_cluster(more:
 def test_a_webhook_that_is_asked_about_kube_system_does(expression: dict[str, Any]) -> None:
     rules = [{"apiGroups": ["", "apps"], "resources": ["pods"], "operations": ["CREATE"]}]
     subject = configured(rules=rules, namespaceSelector={"matchExpressions": [expression]})
-    assert [f.severity for f in judge(subject)[0]] == ["critical"]
+    assert [f.severity for f in diagnose(subject)[0]] == ["critical"]
 
 
 def test_no_note_is_lost_while_another_webhook_is_ignored() -> None:
@@ -200,13 +200,13 @@ def test_no_note_is_lost_while_another_webhook_is_ignored() -> None:
         for n in subject.nodes
     ]
     both = replace(subject, nodes=tuple(nodes), allow=ALLOW)
-    (step,), _ = plan(both, judge(both)[0])
+    (step,), _ = plan(both, diagnose(both)[0])
     assert json.loads(step.args["bodies"][0])["metadata"]["annotations"][IGNORED] == "earlier,validate.kyverno.svc"
 
 
 def test_a_webhook_whose_ca_has_expired_answers_nobody() -> None:
     subject = configured(ready="10.244.1.5:9443")
-    assert judge(subject)[0] == ()
+    assert diagnose(subject)[0] == ()
     for days, found in ((1, []), (-1, ["apiserver.webhook_unavailable"])):
         ended = subject.now + timedelta(days=days)
         nodes = [
@@ -215,7 +215,7 @@ def test_a_webhook_whose_ca_has_expired_answers_nobody() -> None:
             else n
             for n in subject.nodes
         ]
-        findings = judge(replace(subject, nodes=tuple(nodes)))[0]
+        findings = diagnose(replace(subject, nodes=tuple(nodes)))[0]
         assert [f.code for f in findings] == found
     assert f"its caBundle expired {ended:%Y-%m-%d}" in findings[0].evidence[0]
 
@@ -246,7 +246,7 @@ def failed_creates(subject: Cluster, pods: int, *messages: str) -> Cluster:
     ],
 )
 def test_a_gate_that_fails_is_named_with_what_it_blocks(pods: int, messages: list[str], severity: str) -> None:
-    findings, _ = judge(failed_creates(captured("current", "healthy"), pods, *messages))
+    findings, _ = diagnose(failed_creates(captured("current", "healthy"), pods, *messages))
     assert [(f.code, f.severity, f.repair) for f in findings] == [("apiserver.admission_failing", severity, "")] * bool(
         severity
     )
@@ -257,10 +257,10 @@ def test_a_gate_that_fails_is_named_with_what_it_blocks(pods: int, messages: lis
 
 def test_a_webhook_without_pods_is_one_finding_also_once_it_is_ignored() -> None:
     said = CALLED.format("validate.kyverno.svc")
-    (finding,) = judge(failed_creates(configured(), 0, said))[0]
+    (finding,) = diagnose(failed_creates(configured(), 0, said))[0]
     assert finding.evidence[-1] == "kube-system lacks pods of ReplicaSet/coredns-1"
     ignored = failed_creates(configured("Ignore", note="validate.kyverno.svc"), 0, said)
-    assert [f.code for f in judge(ignored)[0]] == ["apiserver.webhook_bypassed"]
+    assert [f.code for f in diagnose(ignored)[0]] == ["apiserver.webhook_bypassed"]
 
 
 @pytest.mark.parametrize(("seconds", "is_failing"), [(5, True), (600, False)])
@@ -273,6 +273,6 @@ def test_a_conversion_webhook_is_named_while_it_fails(seconds: int, is_failing: 
         'Post "https://things.default.svc:443/?a=b": EOF'
     )
     log = [Line(datetime.fromtimestamp(api.now - seconds, timezone.utc), said)]
-    findings, _ = judge(changed(subject, "m2", "apiserver", started=1, conversions=conversions(log)))
+    findings, _ = diagnose(changed(subject, "m2", "apiserver", started=1, conversions=conversions(log)))
     evidence = [f.evidence for f in findings if f.code == "apiserver.conversion_failing"]
     assert evidence == [("example.org/v1, Kind=Thing: start the pods behind things.default.svc:443",)] * is_failing

@@ -9,7 +9,7 @@ from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.last_shutdown import LastShutdown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.shutdown import Ran, Record
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 BOOTED = 5 * HOUR  # ago
 WEB = Ran("Deployment", "shop/web", 1, 1)
@@ -25,7 +25,7 @@ def findings(site, *ran, controllers=(), booted=BOOTED, version=""):
     for node in cluster.nodes:
         stop = LastShutdown(record if node.is_master else of_worker)
         cluster = changed(cluster, node.name, "host", shutdown=stop, uptime=booted)
-    return [(f.severity, f.summary) for f in judged(site.read(cluster)).findings if f.code.startswith("workload.")]
+    return [(f.severity, f.summary) for f in diagnosed(site.read(cluster)).findings if f.code.startswith("workload.")]
 
 
 def failing(since, **more):

@@ -20,7 +20,7 @@ from builders.applications import (
 )
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 
 def after_boot(ago, **pods):
@@ -32,7 +32,7 @@ def after_boot(ago, **pods):
 
 
 def reason(wait, cluster, later=0):
-    return wait.reason(judged(cluster), replace(cluster, now=cluster.now + timedelta(seconds=later)))
+    return wait.reason(diagnosed(cluster), replace(cluster, now=cluster.now + timedelta(seconds=later)))
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_a_pod_is_waited_for_while_it_has_a_reason_to_come_up(boot, pod, repaire
 
 def test_a_back_off_is_waited_for_once_and_only_if_it_ends_in_time():
     cluster = after_boot(400, web=crashing([DAY, *crash_loop(380)]))
-    assert "the kubelet tries again at about" in judged(cluster).findings[0].evidence[-1]
+    assert "the kubelet tries again at about" in diagnosed(cluster).findings[0].evidence[-1]
     assert reason(ApplicationsWait(NOW, 300, 0), cluster)
     assert not reason(ApplicationsWait(NOW, 60, 0), cluster)
     assert not reason(ApplicationsWait(NOW - 100, 900, 0), cluster)  # it has failed again since the wait began

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from builders.applications import DAY, NOW, Site, booted, crash_loop, crashing, quiet_cluster, silenced, waiting
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.stored_tokens import secrets_to_test
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.runtime.layers import suspects
@@ -28,14 +28,14 @@ CONSENTS = frozenset(("runtime.layer_damaged", "workload.pod_failed", "node.volu
 
 
 def roots(cluster):
-    return [(f.id, f.severity) for f in judge(cluster)[0] if not f.cause]
+    return [(f.id, f.severity) for f in diagnose(cluster)[0] if not f.cause]
 
 
 def decided(cluster):
     """The steps and the refusals with all consents. Without them, there is no step."""
-    assert plan(cluster, judge(cluster)[0])[0] == ()
+    assert plan(cluster, diagnose(cluster)[0])[0] == ()
     allowed = cluster.allowing(CONSENTS)
-    return plan(allowed, judge(allowed)[0])
+    return plan(allowed, diagnose(allowed)[0])
 
 
 def after_a_boot():
@@ -67,7 +67,7 @@ def test_the_error_alone_blames_no_layer(compared):
 
 def test_without_a_whole_copy_nobody_is_asked():
     cluster = crashing_web(ImageDamage((DamagedFiles("/blobs", ("ab",), are_blobs=True),)))
-    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    steps, (refusal,) = plan(cluster, diagnose(cluster)[0])
     assert (steps, refusal.consent, "no whole copy" in refusal.reason) == ((), "", True)
 
 
@@ -193,7 +193,7 @@ def test_an_attachment_that_its_node_does_not_use_is_deleted(on, error):
 )
 def test_other_volumes_are_not_touched(cluster):
     allowed = cluster().allowing(CONSENTS)
-    assert [step.kind for step in plan(allowed, judge(allowed)[0])[0] if step.kind.startswith("volume")] == []
+    assert [step.kind for step in plan(allowed, diagnose(allowed)[0])[0] if step.kind.startswith("volume")] == []
 
 
 def test_a_restart_of_the_kubelet_by_another_repair_does_not_hide_the_attachment():
@@ -244,7 +244,7 @@ def test_only_a_dead_mount_is_unmounted(fstype, error, is_dead):
     ],
 )
 def test_what_only_a_person_may_repair_is_named(cluster, words):
-    (finding,) = (f for f in judge(cluster())[0] if not f.cause)
+    (finding,) = (f for f in diagnose(cluster())[0] if not f.cause)
     assert (finding.code, finding.severity, finding.repair) == ("node.volume_unusable", "critical", "")
     assert words in " ".join((finding.summary, *finding.evidence))
 
@@ -278,4 +278,4 @@ def test_the_token_only_explains_the_daemon_that_has_it(name, cause):
     needs = cluster.node("w1").kubelet.needs
     down = WaitingPod(f"shop/{name}-0", "CrashLoopBackOff", 600, f"DaemonSet/{name}")
     cluster = changed(cluster, "w1", "kubelet", needs=replace(needs, pods=replace(needs.pods, waiting=(down,))))
-    assert [f.cause for f in judge(cluster)[0] if f.code == "node.daemon_pod_down"] == [cause]
+    assert [f.cause for f in diagnose(cluster)[0] if f.code == "node.daemon_pod_down"] == [cause]

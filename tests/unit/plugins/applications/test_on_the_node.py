@@ -6,7 +6,7 @@ import os
 
 import pytest
 from builders.applications import Site
-from builders.probe_functions import probe_section, second_look, tool
+from builders.probe_functions import follow_up_script, probe_section, tool
 from builders.sh_files import sh_file
 from builders.small_steps import Machine
 
@@ -46,7 +46,7 @@ def test_starts_and_boots_are_read_from_the_files_of_the_kubelet(tmp_path, shell
         os.utime(tmp_path / name, (second, second))
     tools = tool(tmp_path / "bin", "journalctl", f"echo '{journal}'")
     given = f"KUBELET_TEXT=--root-dir={tmp_path}/kubelet KR_SET_UIDS='u-1 u-gone'; kr_newest() {{ KR_SINCE=1000; }}"
-    script = f"{second_look(tmp_path)}\n{sh_file('pod_runs.sh').read_text()}\n{given}\nkr_section_pod_runs"
+    script = f"{follow_up_script(tmp_path)}\n{sh_file('pod_runs.sh').read_text()}\n{given}\nkr_section_pod_runs"
     runs = pod_runs.parse(probe_section(shell, script, tools, root=tmp_path))
     assert (runs.starts, runs.boots) == ({"u-1/app": (200, 1010, 1030)}, boots)
     assert runs.words == {}

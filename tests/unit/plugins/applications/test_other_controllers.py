@@ -21,7 +21,7 @@ from builders.applications import (
 from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 WEEK = 7 * DAY
@@ -35,11 +35,11 @@ def rebooted(ago=HOUR):
 
 def down(cluster):
     """The objects of the critical findings about workloads."""
-    return [finding.object for finding in judged(cluster).critical if finding.code.startswith("workload.")]
+    return [finding.object for finding in diagnosed(cluster).critical if finding.code.startswith("workload.")]
 
 
 def counted(cluster):
-    return census(judged(cluster), cluster)
+    return census(diagnosed(cluster), cluster)
 
 
 SHUT_DOWN = ended(HOUR + 70, "Completed", 0, policy="Always")
@@ -52,7 +52,7 @@ def test_the_ended_instances_of_an_operator_are_one_workload_that_is_down():
     for number in range(3):
         site.pod(f"db/pg-{number}", owner="Cluster/pg", **SHUT_DOWN | {"created": WEEK - number * DAY + DAY * 3})
     cluster = site.read()
-    (finding,) = judged(cluster).critical
+    (finding,) = diagnosed(cluster).critical
     assert finding.summary.startswith("Cluster db/pg has 0 of 3 ready pods since the boot of w1")
     assert counted(cluster).sentence == "1 of 2 workloads run"
 
@@ -70,7 +70,7 @@ def test_one_successor_replaces_one_instance():
 
 
 def test_a_virtual_machine_that_the_cut_has_ended_is_named_with_its_pod():
-    (finding,) = judged(rebooted().pod("vm/virt-launcher-erp", owner="Machine/erp", **CUT_OFF).read()).critical
+    (finding,) = diagnosed(rebooted().pod("vm/virt-launcher-erp", owner="Machine/erp", **CUT_OFF).read()).critical
     assert finding.object == "machine/vm/erp"
     assert finding.evidence[0].startswith("vm/virt-launcher-erp: ")
 
@@ -165,7 +165,7 @@ def test_finished_tasks_are_not_counted(pods):
     for number, pod in enumerate(pods):
         site.pod(f"ci/step-{number}", owner="Workflow/build", **pod)
     cluster = site.read()
-    assert judged(cluster).findings == ()
+    assert diagnosed(cluster).findings == ()
     assert counted(cluster).sentence == "1 of 1 workloads run"
 
 
@@ -186,7 +186,7 @@ def test_a_pile_of_failed_tasks_neither_hides_a_virtual_machine_nor_leaves_a_dou
         site.pod(f"ci/step-{number}", owner=f"Workflow/{number}", **ended(600, "Error", 1, began=900))
     cluster = site.read()
     assert down(cluster) == ["machine/vm/erp"]
-    assert not judged(cluster).unproven
+    assert not diagnosed(cluster).unproven
 
 
 def test_a_pod_of_a_job_does_not_count_even_without_its_label():
@@ -266,4 +266,4 @@ def test_a_failed_task_of_an_old_controller_is_no_finding_hours_after_an_outage(
 def test_a_run_waits_for_a_pod_that_is_added_while_it_restarts_an_api_server():
     site = Site().workload("Deployment", "shop/web", {}, waiting("ContainerCreating", 20) | {"created": 20})
     cluster = site.read(changed(quiet_cluster(), "m1", "apiserver", started=NOW - 60))
-    assert [finding.settling for finding in judged(cluster).critical] == [True]
+    assert [finding.settling for finding in diagnosed(cluster).critical] == [True]

@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.last_error import last_error
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.applications import NodeRuns
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -63,7 +63,7 @@ def test_no_log_is_read_on_a_healthy_cluster(monkeypatch, tmp_path, asked):
 def test_only_the_log_of_the_workload_with_a_finding_is_read_and_its_command_is_named(monkeypatch, tmp_path, asked):
     cluster = read(monkeypatch, RunStore(tmp_path), site_with(is_ledger_down=True), quiet_cluster())
     assert asked == [LEDGER]
-    (finding,) = (finding for finding in judged(cluster).findings if finding.object == "statefulset/bank/ledger")
+    (finding,) = (finding for finding in diagnosed(cluster).findings if finding.object == "statefulset/bank/ledger")
     assert finding.summary.endswith("FATAL: lock file is empty")
     assert "kubectl -n bank logs ledger-0 -c app" in " ".join(finding.evidence)
 

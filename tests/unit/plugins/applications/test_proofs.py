@@ -21,7 +21,7 @@ from builders.captured import changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end, verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 WEEK = 7 * DAY
 
@@ -34,15 +34,15 @@ def rebooted(ago=HOUR):
 
 def down(cluster):
     """The objects of the critical findings about workloads."""
-    return [finding.object for finding in judged(cluster).critical if finding.code.startswith("workload.")]
+    return [finding.object for finding in diagnosed(cluster).critical if finding.code.startswith("workload.")]
 
 
 def counted(cluster):
-    return census(judged(cluster), cluster)
+    return census(diagnosed(cluster), cluster)
 
 
 def first_line(cluster):
-    return as_text(judged(cluster), cluster, show="diagnosis", columns=80).strip().splitlines()[0]
+    return as_text(diagnosed(cluster), cluster, show="diagnosis", columns=80).strip().splitlines()[0]
 
 
 def replaced(ago):
@@ -67,7 +67,7 @@ NO_NEW_TEMPLATE = {
 @pytest.mark.parametrize("touched", NO_NEW_TEMPLATE.values(), ids=NO_NEW_TEMPLATE)
 def test_touching_a_workload_does_not_excuse_it(kind, boot, touched):
     site = rebooted(boot).claim("store/data").workload(kind, "store/db", replaced(600) | {"volumes": DATA}, **touched)
-    (finding,) = judged(site.read()).critical
+    (finding,) = diagnosed(site.read()).critical
     assert "store/db has 0 of 1 ready pods, and the boot of w1 is not ruled out as the cause" in finding.summary
 
 
@@ -151,7 +151,7 @@ FOR_HOURS = crashing([WEEK, *crash_loop(3 * HOUR)])
 
 @pytest.mark.parametrize("pod", [FOR_HOURS, {"unready": 20 * HOUR}, waiting("ContainerCreating", HOUR)])
 def test_a_failure_before_the_start_of_the_api_servers_may_have_begun_while_they_were_away(pod):
-    (finding,) = judged(Site().workload("StatefulSet", "store/db", pod).read(api_started(600))).critical
+    (finding,) = diagnosed(Site().workload("StatefulSet", "store/db", pod).read(api_started(600))).critical
     assert "an outage before the start of the API servers is not ruled out" in finding.summary
 
 
@@ -188,7 +188,7 @@ BUSY = {
 @pytest.mark.parametrize(("pods", "more"), BUSY.values(), ids=BUSY)
 def test_everyday_work_hours_after_an_outage_is_no_finding(pods, more):
     cluster = rebooted(5 * HOUR).workload("Deployment", "shop/web", *pods, **more).read()
-    assert end(judged(cluster), 0) == ("healthy", "")
+    assert end(diagnosed(cluster), 0) == ("healthy", "")
 
 
 def test_a_rollout_with_a_ready_pod_is_no_finding_however_recent_the_outage():
@@ -199,9 +199,9 @@ def test_a_rollout_with_a_ready_pod_is_no_finding_however_recent_the_outage():
 def test_the_first_line_and_the_verdict_name_what_is_down_also_with_exit_code_0():
     site = Site().workload("Deployment", "shop/web", crashing(crash_loop(DAY)))
     cluster = site.workload("Deployment", "shop/half", {}, crashing(crash_loop(DAY))).read()
-    assert end(judged(cluster), 0) == ("healthy", "")
+    assert end(diagnosed(cluster), 0) == ("healthy", "")
     assert first_line(cluster) == "shop/web is down. The cluster is healthy."
-    assert verdict(judged(cluster), cluster).endswith("0 of 2 workloads run. shop/web is down.")
+    assert verdict(diagnosed(cluster), cluster).endswith("0 of 2 workloads run. shop/web is down.")
 
 
 def test_of_many_workloads_the_first_line_begins_with_the_finding():
@@ -225,14 +225,14 @@ ALONE = {"unready": 100, "created": 100, "log": ["waiting for the tables of mq-1
 @pytest.mark.parametrize("written", [{}, {"created": 120, "changed": 120}], ids=["old", "created just before"])
 def test_a_broker_that_waits_for_the_pod_after_it_is_a_finding_without_any_outage(written):
     cluster = broker(ALONE, **written)
-    (finding,) = judged(cluster).critical
+    (finding,) = diagnosed(cluster).critical
     assert finding.summary.endswith(": mq-0 waits for mq-1, which OrderedReady does not create until mq-0 is ready")
     assert first_line(cluster).startswith("queue/mq is down. The cluster is not healthy.")
     assert counted(cluster).not_ready[0].fault == "unknown"
 
 
 def test_without_its_log_a_broker_is_not_said_to_wait():
-    (finding,) = judged(broker(ALONE | {"log": []})).critical
+    (finding,) = diagnosed(broker(ALONE | {"log": []})).critical
     assert ": if mq-0 waits for mq-1, it waits for ever" in finding.summary
 
 

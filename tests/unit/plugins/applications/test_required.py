@@ -13,8 +13,8 @@ from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing,
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.workloads.urls_read import request_all
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import fact_files
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed, wrong
 
 WORKLOADS, URLS = "kuberevive_required_workloads", "kuberevive_required_urls"
@@ -63,7 +63,7 @@ def test_a_comma_only_separates_urls_if_another_one_follows():
 
 
 def summaries(site, *names):
-    return [finding.summary for finding in judged(site.read(required_workloads=list(names))).findings]
+    return [finding.summary for finding in diagnosed(site.read(required_workloads=list(names))).findings]
 
 
 def test_a_required_workload_decides_although_the_fault_is_its_own():
@@ -112,7 +112,7 @@ def test_an_entry_accepts_only_the_workloads_that_it_names():
 
     def left(*names, **more):
         accept = typed("kuberevive_accept", [{"code": "workload.down", "workloads": list(names), "reason": "known"}])
-        return [finding.object for finding in judged(site.read(accept=accept, **more)).findings]
+        return [finding.object for finding in diagnosed(site.read(accept=accept, **more)).findings]
 
     assert left("deploy/shop/web", "deploy/shop/db") == ["statefulset/shop/db"]
     assert left("shop/web", "shop/db") == []
@@ -154,6 +154,6 @@ def test_a_url_works_if_it_answers_with_success_after_its_redirects(monkeypatch)
     assert list(answers.values())[:4] == ["", "", "it answers with HTTP 503", "it answers with HTTP 404"]
     assert "refused" in answers[nowhere]
     cluster = replace(quiet_cluster(), urls=answers, settings={URLS: urls})
-    assert [finding.code for finding in judged(cluster).findings] == ["workload.url_failed"] * 3
-    assert end(judged(cluster), 0)[0] == "broken"
+    assert [finding.code for finding in diagnosed(cluster).findings] == ["workload.url_failed"] * 3
+    assert end(diagnosed(cluster), 0)[0] == "broken"
     assert "hunter2" not in "".join(text for __, text in fact_files(cluster))

@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.backups_text import listing
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
 
 MASTERS = ("m1", "m2", "m3")
@@ -106,7 +106,7 @@ def test_the_question_names_both_backups(what):
     cluster = with_backup(cluster, *map(Machine, MASTERS))
     cluster = replace(cluster, backup=replace(cluster.backup, alternatives={"other.age": "is newer"}))
     (reason,) = {
-        in_one_line(no, cluster) for no in judged(cluster).refusals if no.consent.startswith("backup.restore=")
+        in_one_line(no, cluster) for no in diagnosed(cluster).refusals if no.consent.startswith("backup.restore=")
     }
     assert "2026-01-02 03:04 UTC" in reason
     assert "B: Look at another backup, which is newer (kuberevive_backup=/srv/backups/other.age)" in reason
@@ -123,14 +123,14 @@ def test_a_master_that_may_have_newer_data_comes_before_the_backup():
     cluster = changed(half_rebuilt(), "w1", "host", last_backup=LAST)
     nodes = (unreachable(n.name, n.groups, "timeout", n.seen_at) if n.name == "m2" else n for n in cluster.nodes)
     cluster = replace(cluster, nodes=tuple(nodes))
-    first, *later = next_steps(judged(cluster), cluster)
+    first, *later = next_steps(diagnosed(cluster), cluster)
     assert ("KEYFILE" in str(first), "KEYFILE" in str(later)) == (False, True)
 
 
 @pytest.mark.parametrize(("blank", "last"), [(lost, LAST), (half_rebuilt, LAST), (half_rebuilt, None)])
 def test_the_next_step_for_blank_masters_is_the_restore(blank, last):
     cluster = changed(blank(), "w1", "host", last_backup=last)
-    steps = next_steps(judged(cluster), cluster, again=("kuberevive recover", "-i hosts.ini"))
+    steps = next_steps(diagnosed(cluster), cluster, again=("kuberevive recover", "-i hosts.ini"))
     assert " ".join(steps[0].command) == (
         f"kuberevive restore-cluster -i hosts.ini -e kuberevive_backup={last.location if last else 'LOCATION'} "
         "-e kuberevive_backup_key=KEYFILE"

@@ -30,7 +30,7 @@ def soon(condition):
 
 def hold(node):
     with kept_place(node, ["m1"]) as place:
-        node.pipe("backup_trial.sh", {"do": "begin", "place": place})
+        node.pipe("backup_test_restore.sh", {"do": "begin", "place": place})
         node.here(f"{place}/snapshot").touch()
         time.sleep(600)
 

@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.accounts import AccountKey
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 
@@ -37,8 +37,8 @@ def bare(*names, allow=()):
 
 
 def planned(cluster, kind):
-    judgement = judged(cluster)
-    return [s for s in judgement.steps if s.kind == kind], [r for r in judgement.refusals if r.kind == kind]
+    diagnosis = diagnosed(cluster)
+    return [s for s in diagnosis.steps if s.kind == kind], [r for r in diagnosis.refusals if r.kind == kind]
 
 
 def without_data():
@@ -87,7 +87,7 @@ def test_a_machine_that_does_not_answer_is_never_rebuilt():
 def test_an_interrupted_rebuild_is_repeated_and_nothing_else_touches_the_node():
     cluster = changed(HEALTHY, "m2", "host", unfinished=(Unfinished("/x", "run1", "rebuild"),), ip_forward=False)
     assert [
-        (each.kind, each.host) for each in judged(replace(cluster, allow=frozenset({"node.rebuild=m2"}))).steps
+        (each.kind, each.host) for each in diagnosed(replace(cluster, allow=frozenset({"node.rebuild=m2"}))).steps
     ] == [("node_rebuild", "m2")]
 
 
@@ -140,7 +140,7 @@ def test_a_diagnosis_says_when_the_last_backup_was_made_and_stays_healthy():
         HEALTHY, "m2", "host", last_backup=LastBackup(int(HEALTHY.now.timestamp()) - 3 * 86400, "s3://b/p")
     )
     for cluster, words in ((HEALTHY, "Last backup: none is known."), (backed_up, "(3 days ago), in s3://b/p")):
-        text = as_text(judged(cluster), cluster, show="diagnosis")
+        text = as_text(diagnosed(cluster), cluster, show="diagnosis")
         assert (words in text, "Verdict: healthy" in text) == (True, True)
 
 

@@ -1,4 +1,4 @@
-"""What makes a backup "not proven" before any trial: its source, its files and its commands."""
+"""What makes a backup "not proven" before any test restore: its source, its files and its commands."""
 
 from __future__ import annotations
 
@@ -11,13 +11,13 @@ from builders.backups import entry
 from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.commands import command_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.trial_server import Login, server_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.isolated_server import Login, server_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Entry, Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._procedures.backup.backup_make import (
     disagreement,
     source_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._procedures.backup.backup_trial import (
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._procedures.backup.backup_test_restore import (
     file_problems,
     stage_for,
 )

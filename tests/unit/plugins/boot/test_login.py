@@ -14,7 +14,7 @@ CONFIG, PID = "/etc/ssh/sshd_config.d/site.conf", "/run/sshd.pid"
 def with_sshd(home, text, effective=None, said="", options=""):
     """The lab's worker with a new file of sshd. effective: what sshd makes of it, if that is not its own lines.
 
-    said: the complaint with which sshd rejects the file.
+    said: the error with which sshd rejects the file.
     """
     (home / "keys").mkdir()
     (home / "keys" / "root").write_text("a key\n")

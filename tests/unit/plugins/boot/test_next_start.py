@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubele
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 CONFIG, TOML, FLAGS = (
     "/var/lib/kubelet/config.yaml",
@@ -77,30 +77,30 @@ def test_a_healthy_lab_would_come_back():
 def test_thirteen_faults_are_named_and_repaired_without_a_restart():
     kinds = (f"repair.apply={kind}" for kind in ("swap_off", "ip_forward", "bridge_netfilter"))
     cluster = replace(with_boot(lab("thirteen"), paths={"/data": "missing"}), allow=frozenset({"boot.edit", *kinds}))
-    judgement = judged(after_boot(cluster))
-    assert {(finding.host, finding.code) for finding in judgement.findings} == {
+    diagnosis = diagnosed(after_boot(cluster))
+    assert {(finding.host, finding.code) for finding in diagnosis.findings} == {
         *(("m1", code) for code in ("runtime.config_empty", "host.service_disabled", "host.swap_on")),
         *(("m1", code) for code in ("boot.unit_fails", "boot.setting_rejected", "runtime.image_missing")),
         *(("w1", code) for code in ("boot.mount_fails", "boot.firewall_closes", "host.bridge_unfiltered")),
         *(("w1", code) for code in ("host.ip_forward_off", "kubelet.host_name_changed", "runtime.cgroup_driver")),
         *(("w1", code) for code in ("boot.address_lost", "boot.route_lost")),
     }
-    assert [refusal.kind for refusal in judgement.refusals] == ["runtime_config"]  # it would restart containerd
+    assert [refusal.kind for refusal in diagnosis.refusals] == ["runtime_config"]  # it would restart containerd
     by_hand = {("w1", "boot.address_lost"), ("w1", "boot.route_lost"), ("m1", "runtime.config_empty")}
-    assert {(step.host, code) for step in judgement.steps for code in step.codes} == {
-        (finding.host, finding.code) for finding in judgement.findings
+    assert {(step.host, code) for step in diagnosis.steps for code in step.codes} == {
+        (finding.host, finding.code) for finding in diagnosis.findings
     } - by_hand
-    assert all(step.kind in registry.WITHOUT_RESTART and step.args["keeps_kubelet"] for step in judgement.steps)
+    assert all(step.kind in registry.WITHOUT_RESTART and step.args["keeps_kubelet"] for step in diagnosis.steps)
 
 
 def test_an_edit_needs_consent():
-    judgement = judged(after_boot(lab("thirteen")))
-    assert {refusal.kind: refusal.consent for refusal in judgement.refusals} == {
+    diagnosis = diagnosed(after_boot(lab("thirteen")))
+    assert {refusal.kind: refusal.consent for refusal in diagnosis.refusals} == {
         "boot_edit": "boot.edit",
         "runtime_config": "",
         **{kind: f"repair.apply={kind}" for kind in ("swap_off", "ip_forward", "bridge_netfilter")},
     }
-    assert "boot_edit" not in {step.kind for step in judgement.steps}
+    assert "boot_edit" not in {step.kind for step in diagnosis.steps}
 
 
 def of_workload(**more):
@@ -335,7 +335,7 @@ def test_a_repair_that_restarts_is_left_to_a_recovery():
 
 def test_a_diagnosis_neither_reads_nor_judges_the_next_boot():
     assert "kr_boot_" not in probe_script.assemble(probe_script.LIMITS).replace("kr_boot_wants", "")
-    assert [o for o in judged(captured("current", "healthy")).outcomes if o.code.startswith("boot.")] == []
+    assert [o for o in diagnosed(captured("current", "healthy")).outcomes if o.code.startswith("boot.")] == []
 
 
 @pytest.mark.parametrize(

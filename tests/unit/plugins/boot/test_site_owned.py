@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.boot.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.outlook import with_outlook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import Mount, NeededPath, Source
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.boot.ownership import sources
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 SYSTEM = "/etc/systemd/system"
 WORKER = lab().node("w1").boot
@@ -34,7 +34,7 @@ DEVICES = (
 
 
 def unasked(cluster):
-    return [step.title for step in judged(after_boot(cluster)).steps]
+    return [step.title for step in diagnosed(after_boot(cluster)).steps]
 
 
 def allowed(cluster):
@@ -210,7 +210,7 @@ def test_a_line_with_which_the_node_has_booted_is_not_edited(tmp_path):
 def test_only_a_line_that_the_boot_has_read_is_a_survived_risk(tmp_path, is_old):
     cluster = with_files(tmp_path, {"/etc/fstab": f"{ROOT}\n10.77.0.9:/a /mnt/a nfs defaults 0 0"})
     cluster = after_boot(with_boot(cluster, stamps={"/etc/fstab": (1, 1)}) if is_old else cluster)
-    worker = with_outlook(judged(cluster), cluster).outlook.nodes[1]
+    worker = with_outlook(diagnosed(cluster), cluster).outlook.nodes[1]
     assert [risk.survived for risk in worker.risks] == [is_old]
 
 

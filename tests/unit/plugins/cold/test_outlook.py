@@ -10,14 +10,14 @@ import pytest
 from builders.captured import captured, changed
 from builders.cold import daemonset, limited, with_objects
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import diagnose
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.outlook import with_outlook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import BootFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import reboot_text, report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import unreachable
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Outcome
 
 HEALTHY = replace(captured("current", "healthy"), asks_next_boot=True)
 
@@ -26,15 +26,15 @@ def fails(host, code="kubelet.down", severity="critical", **more):
     return Finding(code, host, severity, f"{code} is found", **more)
 
 
-def judged(cluster, *findings, unknown=()):
-    return with_outlook(Judgement(findings, (), (), unknown), cluster)
+def diagnosed(cluster, *findings, unknown=()):
+    return with_outlook(Diagnosis(findings, (), (), unknown), cluster)
 
 
 def told(cluster, *findings, unknown=()):
     """Return the lines of the answers, and the exit code."""
-    judgement = judged(cluster, *findings, unknown=unknown)
-    lines = [line.text for line in reboot_text.as_lines(judgement.outlook)]
-    return lines, 2 if report.end(judgement, 0)[1] else 0
+    diagnosis = diagnosed(cluster, *findings, unknown=unknown)
+    lines = [line.text for line in reboot_text.as_lines(diagnosis.outlook)]
+    return lines, 2 if report.end(diagnosis, 0)[1] else 0
 
 
 def without(*hosts, cluster=HEALTHY):
@@ -143,7 +143,7 @@ def test_a_limit_without_an_inspected_host_proves_nothing():
 
 def test_a_lost_quorum_has_a_next_step_without_any_finding():
     cluster = limited(HEALTHY, "m1", "m2")
-    assert "\nNext step: Reboot one etcd member at a time" in as_text(judged(cluster), cluster, show="diagnosis")
+    assert "\nNext step: Reboot one etcd member at a time" in as_text(diagnosed(cluster), cluster, show="diagnosis")
 
 
 def test_the_next_boot_of_another_node_does_not_stop_a_planned_reboot():
@@ -151,20 +151,20 @@ def test_the_next_boot_of_another_node_does_not_stop_a_planned_reboot():
 
 
 def test_every_report_has_the_answers_and_keeps_text_as_text(tmp_path):
-    judgement = judged(HEALTHY, replace(fails("w1"), summary="<b>`x`\x1b[2J"))
-    report.save(tmp_path, judgement, HEALTHY, would=0, done=(), run_id="r")
-    data, page = json.loads((tmp_path / "report.json").read_text()), page_of(judgement, HEALTHY, run_id="r")
+    diagnosis = diagnosed(HEALTHY, replace(fails("w1"), summary="<b>`x`\x1b[2J"))
+    report.save(tmp_path, diagnosis, HEALTHY, would=0, done=(), run_id="r")
+    data, page = json.loads((tmp_path / "report.json").read_text()), page_of(diagnosis, HEALTHY, run_id="r")
     assert (data["schema"], data["state"], data["reboot"]["state"]) == (1, "broken", "would_not_come_back")
     assert [each["state"] for each in data["reboot"]["nodes"]] == [*["would_come_back"] * 3, "would_not_come_back"]
-    assert "\nw1: would not come back: <b>`x`?[2J\n" in as_text(judgement, HEALTHY, show="diagnosis")
+    assert "\nw1: would not come back: <b>`x`?[2J\n" in as_text(diagnosis, HEALTHY, show="diagnosis")
     assert "would not come back</span></td><td><div>&lt;b&gt;`x`?[2J</div>" in as_html(page)
     assert "- `m1, m2, m3`: would come back\n- `w1`: would not come back\n  - `<b>'x'?[2J`" in as_markdown(page)
 
 
 def test_a_cluster_that_comes_back_names_the_nodes_that_do_not():
-    judgement = judged(HEALTHY, fails("m2"))
+    diagnosis = diagnosed(HEALTHY, fails("m2"))
     assert "cluster: would come back, except for m2" in told(HEALTHY, fails("m2"))[0]
-    assert report.verdict(judgement, HEALTHY).count("the cluster would come back, except for m2") == 1
+    assert report.verdict(diagnosis, HEALTHY).count("the cluster would come back, except for m2") == 1
 
 
 @pytest.mark.parametrize(
@@ -172,20 +172,20 @@ def test_a_cluster_that_comes_back_names_the_nodes_that_do_not():
 )
 def test_the_cluster_does_not_come_back_if_no_node_for_its_applications_has_their_data(cluster, hosts):
     findings = [fails(host, "boot.volume_lost", about="workloads") for host in hosts]
-    text = as_text(judged(cluster, *findings), cluster, show="diagnosis")
+    text = as_text(diagnosed(cluster, *findings), cluster, show="diagnosis")
     assert text.startswith(f"\nDo not reboot {', '.join(hosts)} yet")
     assert ("\ncluster: would not come back: no " in text, "cluster would come back" in text) == (True, False)
 
 
 def test_a_bad_answer_without_a_finding_does_not_begin_with_no_problems():
     cluster = limited(HEALTHY, "m1", "m2")
-    assert "No problems" not in as_text(judged(cluster), cluster, show="diagnosis")
+    assert "No problems" not in as_text(diagnosed(cluster), cluster, show="diagnosis")
 
 
 @pytest.mark.parametrize("code", ["host.filesystem_corrupted", "host.disk_failing", "boot.firewall_closes"])
 def test_a_risk_that_no_boot_has_survived_is_not_proven(tmp_path, code):
     cluster = limited(HEALTHY, "w1")
-    report.save(tmp_path, judged(cluster, fails("w1", code, "warning")), cluster, would=0, done=(), run_id="r")
+    report.save(tmp_path, diagnosed(cluster, fails("w1", code, "warning")), cluster, would=0, done=(), run_id="r")
     data = json.loads((tmp_path / "report.json").read_text())
     assert (data["state"], data["reboot"]["state"], bool(data["ending"])) == ("not_proven", "at_risk", True)
 
@@ -205,5 +205,5 @@ def test_a_pull_at_every_start_is_only_survived_if_it_is_older_than_the_boot(abo
     proxy["metadata"] |= about
     booted = tuple(replace(node, boot=BootFacts(booted=1609459200)) for node in HEALTHY.nodes)  # in 2021
     cluster = with_objects(replace(HEALTHY, nodes=booted), proxy)
-    lines, actual = told(cluster, *(f for f in judge(cluster, ("controllers",))[0] if f.code.startswith("cold.")))
+    lines, actual = told(cluster, *(f for f in diagnose(cluster, ("controllers",))[0] if f.code.startswith("cold.")))
     assert (lines[3].startswith("w1: at risk"), lines[3].endswith("last boot)"), actual) == (True, not code, code)

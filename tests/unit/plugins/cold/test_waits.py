@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.captured import captured, changed
 from builders.cold import daemonset, limited, pod, service, webhook, with_objects
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.boot import BootFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
@@ -22,7 +22,7 @@ LATE, ALWAYS = {"cluster": "warning", "w1": "warning"}, {"cluster": "critical", 
 
 def found(cluster):
     """Map "cluster" and each node to the worst severity of its waits."""
-    findings, outcomes = judge(cluster, ("controllers",))
+    findings, outcomes = diagnose(cluster, ("controllers",))
     assert [o for o in outcomes if o.code.startswith("cold.") and o.state == "could_not_tell"] == []
     own = sorted((f for f in findings if f.code.startswith("cold.")), key=lambda f: f.severity, reverse=True)
     return {"cluster" if f.code == "cold.cluster_waits" else f.host: f.severity for f in own}
@@ -207,7 +207,7 @@ def test_static_pods_and_a_registry_that_pull_from_the_cluster():
 )
 def test_unread_objects_are_never_fine(cluster):
     def unknown(subject):
-        outcomes = judge(subject, ("controllers",))[1]
+        outcomes = diagnose(subject, ("controllers",))[1]
         return {(o.code, o.host) for o in outcomes if o.code.startswith("cold.") and o.vital}
 
     assert unknown(cluster) == {("cold.cluster_waits", "m1")}

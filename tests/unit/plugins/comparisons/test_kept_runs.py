@@ -22,8 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host import kernel
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.logs.messages import Message, Messages
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Node
 
 ROUTES, MOUNTS = {"default": "via 10.77.0.1 dev eth0"}, {"/": "ext4 rw", "/srv/data": "xfs rw"}
 HOOK = Webhook("validatingwebhookconfigurations/a", 0, "check.example.org", False, "a/b", ("pods",), False, True)
@@ -36,11 +36,11 @@ def with_kernel(cluster, *hosts, **facts):
 
 
 HEALTHY = with_kernel(captured("current", "healthy"), "m1", "m2", "m3", "w1", routes=ROUTES, mounts=MOUNTS)
-WELL = Judgement((), (), (), ())
+WELL = Diagnosis((), (), (), ())
 
 
-def run(directory, cluster=HEALTHY, judgement=WELL, number=0):
-    return keep(Report(judgement, cluster, "diagnosis", f"20270101T00{number:04}Z-0123abcd"), directory)
+def run(directory, cluster=HEALTHY, diagnosis=WELL, number=0):
+    return keep(Report(diagnosis, cluster, "diagnosis", f"20270101T00{number:04}Z-0123abcd"), directory)
 
 
 def clues(directory, cluster, error=""):
@@ -51,7 +51,7 @@ def clues(directory, cluster, error=""):
 
 
 def test_each_run_keeps_its_own_private_report_and_says_where(tmp_path):
-    sentences = [run(tmp_path, judgement=judged(HEALTHY), number=number) for number in range(2)]
+    sentences = [run(tmp_path, diagnosis=diagnosed(HEALTHY), number=number) for number in range(2)]
     for number, sentence in enumerate(sentences):
         name = f"20270101T00{number:04}Z-0123abcd"
         assert f"{FOLDER}/{name}" in sentence
@@ -104,15 +104,15 @@ def test_an_old_run_whose_report_somebody_has_edited_stays_whole(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("cluster", "judgement"),
+    ("cluster", "diagnosis"),
     [
         (HEALTHY, replace(WELL, findings=(Finding("kubelet.down", "w1", "critical", "down"),))),
         (replace(HEALTHY, asks_next_boot=True), WELL),
         (replace(HEALTHY, predicted=frozenset({("swap_off", "w1")})), WELL),
     ],
 )
-def test_only_a_really_healthy_cluster_is_remembered(tmp_path, cluster, judgement):
-    run(tmp_path, cluster, judgement)
+def test_only_a_really_healthy_cluster_is_remembered(tmp_path, cluster, diagnosis):
+    run(tmp_path, cluster, diagnosis)
     assert not healthy_file(tmp_path, HEALTHY).exists()
 
 

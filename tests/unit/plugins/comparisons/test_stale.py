@@ -9,7 +9,7 @@ import pytest
 from builders import etcd_nodes
 from builders.captured import captured, changed
 from builders.compared import compared
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.reading import read_once
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import comparisons_read
@@ -52,7 +52,7 @@ def due(cluster, symptoms=()):
 
 def decided(cluster, *allow):
     cluster = replace(cluster, allow=frozenset(allow))
-    findings = judge(cluster)[0]
+    findings = diagnose(cluster)[0]
     steps, refusals = plan(cluster, findings)
     return {found.id: found for found in findings}, steps, refusals
 
@@ -124,7 +124,7 @@ def test_only_what_is_stale_is_restarted(subject, host, row, code, kind):
     cluster = compared(aged(HEALTHY, 2 * 86400), subject, host, row)
     findings, steps, refusals = decided(cluster)
     assert (list(findings), [step.id for step in steps], refusals) == ([f"{code}@{host}"], [f"{kind}@{host}"], ())
-    assert not judge(predict(cluster, steps))[0]
+    assert not diagnose(predict(cluster, steps))[0]
 
 
 def test_a_forgotten_pod_with_data_is_not_ended_unasked_and_keeps_its_service():
@@ -151,7 +151,9 @@ def test_after_a_rollback_of_the_machine_it_takes_two_nodes_to_stand_for_all():
 
 def test_a_kubelet_that_cannot_be_asked_about_an_ignored_pod_is_not_proven():
     cluster = compared(with_pods(HEALTHY, waiting=(WaitingPod("shop/a", "Pending", 300),)), "pods", "w1", unread="503")
-    (outcome,) = (result for result in judge(cluster)[1] if (result.code, result.host) == ("node.cache_outdated", "w1"))
+    (outcome,) = (
+        result for result in diagnose(cluster)[1] if (result.code, result.host) == ("node.cache_outdated", "w1")
+    )
     assert (outcome.state, outcome.vital) == ("could_not_tell", "the kubelet has not reported on shop/a")
 
 

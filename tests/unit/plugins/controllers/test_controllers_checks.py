@@ -20,7 +20,7 @@ from builders.controller_nodes import (
     leases,
     unknown,
 )
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet, parsed_pki
 from builders.plans import tried
 
@@ -66,7 +66,7 @@ def test_without_leader_election_nobody_renews_a_lease(ages: dict[str, float], r
         controllers=(alone, controller(BOTH[1])), leases=leases({**ages, "m1": 1.0, "m2": 1.0, "w1": 1.0})
     )
     given = cluster(m1={"controllers": facts}, m2={"controllers": facts})
-    reported = {o.state for o in judge(given, LAYERS)[1] if o.code == "controllers.lease_stale" and o.host == "m1"}
+    reported = {o.state for o in diagnose(given, LAYERS)[1] if o.code == "controllers.lease_stale" and o.host == "m1"}
     assert bool(reported & {"found", "could_not_tell"}) is not runs
 
 
@@ -105,7 +105,7 @@ def test_a_silent_node_counts_also_where_it_is_outside_the_limit(host: str, age:
     old = controllers(leases=leases({BOTH[0]: 3.0, BOTH[1]: 3.0, "m1": 1.0, "m2": 1.0, "w1": age}))
     given = cluster(m1={"controllers": old}, m2={"controllers": old})
     limited = replace(given, nodes=given.nodes[:2], unseen=(Node(host, ("workers",)),))
-    findings, outcomes = judge(limited, LAYERS)
+    findings, outcomes = diagnose(limited, LAYERS)
     assert [f.id for f in findings] == [f"node.not_ready@{host}"] * (reported == "found")
     assert [(o.code, o.state, bool(o.vital)) for o in outcomes if o.host == host] == [
         ("node.not_ready", reported, reported == "could_not_tell")
@@ -184,7 +184,7 @@ def test_with_no_api_it_is_unknown() -> None:
 def test_controllers_held_back_are_let_go_when_the_apiserver_they_need_is_there() -> None:
     gone = tuple(controller(n, started=0, log_written=EPOCH - 90, restarts=7) for n in BOTH)
     given = cluster(m1={"controllers": controllers(controllers=gone)})
-    findings = judge(given, LAYERS)[0]
+    findings = diagnose(given, LAYERS)[0]
     assert {f.id: f.cause for f in findings} == {
         "controllers.crash_loop_backoff@m1": "",
         "controllers.down@m1": "controllers.crash_loop_backoff@m1",
@@ -192,7 +192,7 @@ def test_controllers_held_back_are_let_go_when_the_apiserver_they_need_is_there(
     steps, _ = plan(given, findings)
     assert [(s.kind, s.phase) for s in steps] == [("controller_backoff_reset", "controllers")]
     down = cluster(m1={"controllers": controllers(controllers=gone), "apiserver": replace(API, listening=False)})
-    steps, refusals = plan(down, judge(down, LAYERS)[0])
+    steps, refusals = plan(down, diagnose(down, LAYERS)[0])
     assert steps == ()
     assert "its cause must be repaired first: apiserver.down@m1" in refusals[0].reason
 
@@ -207,7 +207,7 @@ def is_rejected(**changes: Any) -> ControllersFacts:
 
 def test_running_and_shut_out_is_found_and_restarted_manager_last() -> None:
     given = cluster(m1={"controllers": is_rejected()})
-    findings = judge(given, LAYERS)[0]
+    findings = diagnose(given, LAYERS)[0]
     assert [(f.id, f.severity) for f in findings] == [("controllers.unauthorized@m1", "critical")]
     steps, refusals = plan(given, findings)
     assert refusals == ()
@@ -230,7 +230,7 @@ def test_an_old_line_from_before_the_restart_is_no_finding(started: float) -> No
 def test_older_than_its_renewed_kubeconfig_is_a_warning_with_the_same_repair() -> None:
     renewed = (controller(BOTH[0], kubeconfig_mtime=EPOCH - 10, renewed=True), controller(BOTH[1]))
     given = cluster(m1={"controllers": controllers(controllers=renewed)})
-    steps, _ = plan(given, judge(given, LAYERS)[0])
+    steps, _ = plan(given, diagnose(given, LAYERS)[0])
     assert found(given)["controllers.unauthorized@m1"].severity == "warning"
     assert [s.args["components"] for s in steps] == [["kube-controller-manager"]]
     assert steps[0].args["working"] == "yes", "it works, so it is left alone where another one's restart failed"

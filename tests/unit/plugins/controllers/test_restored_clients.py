@@ -7,13 +7,13 @@ from typing import Any
 import pytest
 from builders import etcd_nodes
 from builders.controller_nodes import EPOCH, cluster
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Outcome, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Outcome, Step
 
 RESTORED = EPOCH - 600
 
@@ -27,11 +27,11 @@ def given(rewound: int, **kubelet: Any) -> Cluster:
 
 def test_a_kubelet_from_before_the_restore_is_restarted() -> None:
     subject = given(RESTORED)
-    findings = tuple(f for f in judge(subject, ("controllers",))[0] if f.code == "node.cache_outdated")
+    findings = tuple(f for f in diagnose(subject, ("controllers",))[0] if f.code == "node.cache_outdated")
     assert [f.host for f in findings] == ["w1"]
     (step,), refusals = plan(subject, findings)
     assert (step.kind, step.host, step.phase, refusals) == ("kubelet_relist", "w1", "controllers", ())
-    assert not set(findings) & set(judge(predict(subject, [step]))[0])
+    assert not set(findings) & set(diagnose(predict(subject, [step]))[0])
 
 
 @pytest.mark.parametrize(
@@ -44,12 +44,12 @@ def test_a_kubelet_from_before_the_restore_is_restarted() -> None:
     ],
 )
 def test_other_kubelets_are_not(rewound: int, kubelet: dict[str, Any], state: str) -> None:
-    _, outcomes = judge(given(rewound, **kubelet), ("controllers",))
+    _, outcomes = diagnose(given(rewound, **kubelet), ("controllers",))
     assert [o.state for o in outcomes if (o.code, o.host) == ("node.cache_outdated", "w1")] == [state]
 
 
 def test_after_a_restore_every_node_is_visited_again() -> None:
     restore = Step("etcd_quorum_restore", "etcd", "m1", "restore", (), {"others": {}})
     outcomes = tuple(Outcome("kubelet.down", name, "ok") for name in ("m1", "w1"))
-    assert order(Judgement((), (restore,), (), (), outcomes))["controllers"] == ["m1", "w1"]
-    assert order(Judgement((), (), (), (), outcomes))["controllers"] == []
+    assert order(Diagnosis((), (restore,), (), (), outcomes))["controllers"] == ["m1", "w1"]
+    assert order(Diagnosis((), (), (), (), outcomes))["controllers"] == []

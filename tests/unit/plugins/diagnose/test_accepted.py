@@ -12,10 +12,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.accep
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.prerequisites import skip_futile_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Step
 
 HEALTHY = captured("current", "healthy")
 NO_FORWARDING = changed(changed(HEALTHY, "w1", "host", ip_forward=False), "m2", "host", ip_forward=False).allowing(
@@ -38,12 +38,12 @@ def errors(value, **other_hosts):
 
 
 def test_it_is_shown_with_its_reason_but_neither_repaired_nor_counted():
-    assert end(judged(NO_FORWARDING), 0)[0] == "broken"
+    assert end(diagnosed(NO_FORWARDING), 0)[0] == "broken"
     cluster = accepting(NO_FORWARDING, entry(until=TODAY))
-    judgement = judged(cluster)
-    assert (judgement.findings, judgement.steps, judgement.refusals, end(judgement, 0)) == ((), (), (), ("healthy", ""))
+    diagnosis = diagnosed(cluster)
+    assert (diagnosis.findings, diagnosis.steps, diagnosis.refusals, end(diagnosis, 0)) == ((), (), (), ("healthy", ""))
     for full in (False, True):
-        text = as_text(judgement, cluster, show="diagnosis", full=full)
+        text = as_text(diagnosis, cluster, show="diagnosis", full=full)
         assert text.startswith("\nThe cluster is healthy, apart from what you have accepted.")
         for part in (f"host.ip_forward_off (reason: known, until {TODAY}) on m2", "2 accepted findings"):
             assert part in text
@@ -53,27 +53,27 @@ def test_it_is_shown_with_its_reason_but_neither_repaired_nor_counted():
     ("hosts", "repaired"), [("w1", ["m2"]), ("masters", ["w1"]), ("m2, w1", []), (["m1", "m3"], ["m2", "w1"])]
 )
 def test_it_only_counts_on_its_hosts(hosts, repaired):
-    assert [step.host for step in judged(accepting(NO_FORWARDING, entry(hosts=hosts))).steps] == repaired
+    assert [step.host for step in diagnosed(accepting(NO_FORWARDING, entry(hosts=hosts))).steps] == repaired
 
 
 @pytest.mark.parametrize(("role", "repaired"), [("control_plane", "w1"), ("Control-Plane", "w1"), ("kube_node", "m2")])
 def test_a_role_may_have_any_of_its_names(role, repaired):
     assert errors([entry(hosts=[role])], w1={"kuberevive_accept": [entry(hosts=[role])]}) == ""
-    assert [step.host for step in judged(accepting(NO_FORWARDING, entry(hosts=[role]))).steps] == [repaired]
+    assert [step.host for step in diagnosed(accepting(NO_FORWARDING, entry(hosts=[role]))).steps] == [repaired]
 
 
 def test_a_host_with_the_name_of_a_role_is_only_that_host():
     nodes = tuple(replace(node, name="master") if node.name == "m1" else node for node in NO_FORWARDING.nodes)
-    judgement = judged(accepting(replace(NO_FORWARDING, nodes=nodes), entry(hosts="master")))
-    assert judgement.accepted == ()
+    diagnosis = diagnosed(accepting(replace(NO_FORWARDING, nodes=nodes), entry(hosts="master")))
+    assert diagnosis.accepted == ()
 
 
 def test_it_is_back_after_its_last_day_unless_another_entry_lasts():
     yesterday = TODAY - timedelta(days=1)
-    judgement = judged(accepting(NO_FORWARDING, entry(until=yesterday)))
-    assert (len(judgement.steps), judgement.accepted) == (2, ())
-    assert judgement.findings[0].evidence[-1] == f"kuberevive_accept does not apply: its last day was {yesterday}"
-    assert not judged(accepting(NO_FORWARDING, entry(), entry(until=yesterday))).steps
+    diagnosis = diagnosed(accepting(NO_FORWARDING, entry(until=yesterday)))
+    assert (len(diagnosis.steps), diagnosis.accepted) == (2, ())
+    assert diagnosis.findings[0].evidence[-1] == f"kuberevive_accept does not apply: its last day was {yesterday}"
+    assert not diagnosed(accepting(NO_FORWARDING, entry(), entry(until=yesterday))).steps
 
 
 @pytest.mark.parametrize(
@@ -96,9 +96,9 @@ def test_a_failed_function_and_a_vital_finding_are_never_accepted(code, severity
 def test_a_check_without_a_result_stays_unknown():
     unread = changed(HEALTHY, "w1", "host", ip_forward=False)
     unread = replace(unread, nodes=tuple(replace(node, sections={"host": "timeout"}) for node in unread.nodes))
-    judgement = judged(accepting(unread, entry()))
-    assert "host.ip_forward_off" in {outcome.code for outcome in judgement.unknown}
-    assert end(judgement, 0)[0] == "not_proven"
+    diagnosis = diagnosed(accepting(unread, entry()))
+    assert "host.ip_forward_off" in {outcome.code for outcome in diagnosis.unknown}
+    assert end(diagnosis, 0)[0] == "not_proven"
 
 
 def test_its_consequence_counts_and_the_repair_that_needs_it_is_skipped():
@@ -108,15 +108,15 @@ def test_its_consequence_counts_and_the_repair_that_needs_it_is_skipped():
     kept, (skipped,) = skip_futile_steps(HEALTHY, (cause, down), [start], [])
     assert not kept
     assert "host.service_disabled must be repaired first, so remove it from kuberevive_accept" in skipped.reason
-    (left,) = set_aside(Judgement((cause, down), (), (), ())).findings
+    (left,) = set_aside(Diagnosis((cause, down), (), (), ())).findings
     assert (left.code, left.cause) == ("runtime.down", "")
     assert left.evidence[0].startswith("this follows from host.service_disabled on w1")
 
 
 def test_a_node_does_not_come_back_because_its_fault_is_accepted():
-    judgement = judged(replace(accepting(NO_FORWARDING, entry()), asks_next_boot=True))
-    assert "host.ip_forward_off@w1" in {finding.id for finding in judgement.critical}
-    assert not [step for step in judgement.steps if step.kind == "ip_forward"]
+    diagnosis = diagnosed(replace(accepting(NO_FORWARDING, entry()), asks_next_boot=True))
+    assert "host.ip_forward_off@w1" in {finding.id for finding in diagnosis.critical}
+    assert not [step for step in diagnosis.steps if step.kind == "ip_forward"]
 
 
 @pytest.mark.parametrize(

@@ -7,11 +7,11 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import MissingMount
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node
 
 
@@ -41,7 +41,7 @@ def _empty(node: Node, mount: str) -> Node:
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 @pytest.mark.parametrize("mount", ["/var/lib/kubelet", "/var/lib", "/var/lib/"])
 def test_what_lies_below_a_missing_mount_is_explained_by_it(profile: str, mount: str) -> None:
-    findings, _ = judge(without(captured(profile, "healthy"), "w1", mount))
+    findings, _ = diagnose(without(captured(profile, "healthy"), "w1", mount))
     assert [f.id for f in findings if not f.cause] == ["host.mount_missing@w1"]
     causes = {f.code: f.cause for f in findings}
     assert causes["kubelet.config_missing"] == causes["kubelet.client_cert_empty"] == "host.mount_missing@w1"
@@ -49,7 +49,7 @@ def test_what_lies_below_a_missing_mount_is_explained_by_it(profile: str, mount:
 
 @pytest.mark.parametrize("mount", ["/var/lib/etcd", "/var/lib/kubelet/pods/volumes", "/var/lib/kube"])
 def test_a_mount_that_is_missing_elsewhere_explains_nothing_of_the_kubelet(mount: str) -> None:
-    findings, _ = judge(without(captured("current", "healthy"), "w1", mount))
+    findings, _ = diagnose(without(captured("current", "healthy"), "w1", mount))
     roots = {f.code for f in findings if not f.cause}
     assert {"host.mount_missing", "kubelet.config_missing", "kubelet.client_cert_empty"} <= roots
 
@@ -71,7 +71,7 @@ def _unwritten(master: Node) -> Node:
 def test_an_etcd_without_space_explains_every_lease_that_ends(profile: str) -> None:
     """It was told as a leader that is gone and four nodes that are not Ready, and waited for."""
     healthy = captured(profile, "healthy")
-    findings, _ = judge(replace(healthy, nodes=(*map(_unwritten, healthy.masters), *healthy.workers)))
+    findings, _ = diagnose(replace(healthy, nodes=(*map(_unwritten, healthy.masters), *healthy.workers)))
     assert [f.id for f in findings if not f.cause] == ["etcd.no_space@m1"]
     assert {f.code for f in findings} == {"etcd.no_space", "controllers.lease_stale", "node.not_ready"}
     assert stuck(findings) == "etcd.no_space@m1"
@@ -85,6 +85,6 @@ def test_an_etcd_without_space_explains_controllers_that_have_exited(ago: int) -
     assert facts is not None
     exited = tuple(replace(c, started=0, log_written=facts.now - ago, restarts=7) for c in facts.controllers)
     first = replace(first, controllers=replace(facts, controllers=exited, kubelet_started=facts.now - 3600))
-    findings, _ = judge(replace(healthy, nodes=(first, *others, *healthy.workers)))
+    findings, _ = diagnose(replace(healthy, nodes=(first, *others, *healthy.workers)))
     assert "controllers.down@m1" in {f.id for f in findings}
     assert [f.id for f in findings if not f.cause] == ["etcd.no_space@m1"]

@@ -23,8 +23,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
+    Diagnosis,
     Finding,
-    Judgement,
     Node,
     Outcome,
     Step,
@@ -63,7 +63,7 @@ def test_a_check_that_crashes_hides_no_other(checks: list[checklist.Check]) -> N
     def fine(node: Node, cluster: Cluster) -> checklist.Verdict:
         return checklist.Found("warning", "seen")
 
-    findings, outcomes = engine.judge(cluster(node("m1", host=HOST)))
+    findings, outcomes = engine.diagnose(cluster(node("m1", host=HOST)))
     assert [f.code for f in findings] == ["host.fine"]
     assert [(o.code, o.state) for o in outcomes] == [("host.crash", "could_not_tell"), ("host.fine", "found")]
     assert "ZeroDivisionError" in outcomes[0].why
@@ -75,7 +75,7 @@ def test_what_was_not_read_is_could_not_tell_and_never_ok(checks: list[checklist
         return checklist.Ok()
 
     nodes = (node("m1", sections={"etcd": "timeout"}), node("w1", "workers"))
-    findings, outcomes = engine.judge(cluster(*nodes))
+    findings, outcomes = engine.diagnose(cluster(*nodes))
     assert findings == ()
     assert [(o.host, o.state, o.why) for o in outcomes] == [
         ("m1", "could_not_tell", "layer etcd was not inspected: timeout")
@@ -91,7 +91,7 @@ def test_what_concerns_the_whole_cluster_is_reported_by_one_node(checks: list[ch
     def found(node: Node, cluster: Cluster) -> checklist.Verdict:
         return checklist.Found("warning", "seen")
 
-    findings, outcomes = engine.judge(cluster(*(node(name, host=HOST) for name in ("m1", "m2")), node("m3")))
+    findings, outcomes = engine.diagnose(cluster(*(node(name, host=HOST) for name in ("m1", "m2")), node("m3")))
     assert [f.host for f in findings] == ([reporter] if reporter else ["m1", "m2"])
     assert [o.why for o in outcomes] == (
         [
@@ -107,7 +107,7 @@ def test_an_unreachable_node_is_one_finding_and_nothing_else(checks: list[checkl
     def never(node: Node, cluster: Cluster) -> checklist.Verdict:
         return checklist.Ok()
 
-    findings, outcomes = engine.judge(cluster(node("m1", reachable=False, why="no route to host")))
+    findings, outcomes = engine.diagnose(cluster(node("m1", reachable=False, why="no route to host")))
     assert [(f.code, f.evidence[0]) for f in findings] == [("host.unreachable", "no route to host")]
     assert outcomes == ()
 
@@ -139,11 +139,11 @@ def test_a_cause_on_another_node_is_no_cause() -> None:
 
 def test_what_is_reported_does_not_depend_on_who_was_imported_first(monkeypatch: pytest.MonkeyPatch) -> None:
     given = cluster(node("m1", host=HOST), node("m2", host=HOST))
-    output = engine.judge(given)
+    output = engine.diagnose(given)
     files = sorted(engine.CHECKS, key=lambda check: check.function.__module__, reverse=True)
     assert files != engine.CHECKS
     monkeypatch.setattr(engine, "CHECKS", files)
-    assert engine.judge(given) == output
+    assert engine.diagnose(given) == output
 
 
 @pytest.fixture
@@ -236,7 +236,7 @@ def test_a_phase_is_visited_where_a_step_or_a_finding_or_blindness_is(kinds: dic
         Finding("node.not_ready", "w1", "critical", "x"),
     )
     unknown = (Outcome("pki.cert_expired", "m2", "could_not_tell", "timeout"),)
-    visits = order(Judgement(findings, (), (), unknown))
+    visits = order(Diagnosis(findings, (), (), unknown))
     assert (visits["etcd"], visits["pki"], visits["controllers"], visits["host"]) == (["m3"], ["m2"], ["w1"], [])
 
 
@@ -250,17 +250,17 @@ def test_a_phase_is_visited_where_a_step_or_a_finding_or_blindness_is(kinds: dic
     ],
 )
 def test_a_repair_that_left_its_finding_is_no_good_end(state: StepState, host: str, phrase: str) -> None:
-    warning = Judgement((Finding("pki.cert_near_expiry", "m1", "warning", "x"),), (), (), ())
+    warning = Diagnosis((Finding("pki.cert_near_expiry", "m1", "warning", "x"),), (), (), ())
     done = [StepReport("certs_renew", host, "renew", ("pki.cert_near_expiry",), state, msg="it was put back")]
     assert phrase in report.end(warning, 0, done)[1]
     assert bool(report.end(warning, 0, done)[1]) is bool(phrase)
-    assert report.end(Judgement((), (), (), ()), 0, done)[1] == ""
+    assert report.end(Diagnosis((), (), (), ()), 0, done)[1] == ""
 
 
 def test_what_a_step_leads_to_is_visited_too_and_leaders_last() -> None:
     registry.load()
     steps = tuple(Step("certs_renew", "pki", host, "x", ()) for host in ("m1", "m2"))
-    visits = order(Judgement((), steps, (), ()), leaders={"m1"})
+    visits = order(Diagnosis((), steps, (), ()), leaders={"m1"})
     assert (visits["pki"], visits["apiserver"], visits["controllers"]) == (["m1", "m2"], ["m1", "m2"], ["m2", "m1"])
 
 
@@ -327,8 +327,8 @@ def test_good_input_has_no_problem() -> None:
 
 
 def test_check_mode_ends_with_rc_2_when_it_would_do_something() -> None:
-    empty = Judgement((), (), (), ())
+    empty = Diagnosis((), (), (), ())
     assert report.end(empty, 0)[1] == ""
     assert "would make 2 repairs" in report.end(empty, 2)[1]
-    critical = Judgement((Finding("host.disk_full", "m1", "critical", "full"),), (), (), ())
+    critical = Diagnosis((Finding("host.disk_full", "m1", "critical", "full"),), (), (), ())
     assert "host.disk_full on m1" in report.end(critical, 0)[1]

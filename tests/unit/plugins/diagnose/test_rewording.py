@@ -6,17 +6,17 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import FIXTURES, captured, changed
-from builders.complaining import dns_logs, logs, settled
 from builders.kinds import KINDS
+from builders.logging_errors import dns_logs, logs, settled
 from builders.situations import refusing
 from builders.unusual import case
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.complaints import complaint_behind
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.logged_errors import error_behind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.change_lines.hand_written import (
     CONSENT,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 CLUSTERS = {
@@ -32,11 +32,11 @@ CLUSTERS = {
 
 
 def decided(cluster):
-    judgement = judged(replace(cluster, allow=cluster.allow | {CONSENT}))
+    diagnosis = diagnosed(replace(cluster, allow=cluster.allow | {CONSENT}))
     return (
-        [(found.id, found.severity, found.cause, found.repair, found.edited) for found in judgement.findings],
-        [(step.kind, step.host, step.codes, step.args) for step in judgement.steps],
-        [(refusal.host, refusal.codes, refusal.consent) for refusal in judgement.refusals],
+        [(found.id, found.severity, found.cause, found.repair, found.edited) for found in diagnosis.findings],
+        [(step.kind, step.host, step.codes, step.args) for step in diagnosis.steps],
+        [(refusal.host, refusal.codes, refusal.consent) for refusal in diagnosis.refusals],
     )
 
 
@@ -56,4 +56,4 @@ def test_a_stale_lease_leads_to_the_error_of_its_own_component(name):
     tail = tuple(f"E0104 19:24:0{second}.000000 1 any.go:1] Unauthorized" for second in (1, 2))
     failing = tuple(replace(one, log_tail=tail, log_written=facts.now) for one in facts.controllers)
     finding = Finding("controllers.lease_stale", "m1", "critical", "nobody leads", quoted=(name,))
-    assert complaint_behind(finding, changed(cluster, "m1", "controllers", controllers=failing)).component == name
+    assert error_behind(finding, changed(cluster, "m1", "controllers", controllers=failing)).component == name

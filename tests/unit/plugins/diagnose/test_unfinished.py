@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from ansible.errors import AnsibleConnectionFailure
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import parse
@@ -29,17 +29,17 @@ def marked(host: str, *names: str) -> Cluster:
 
 def test_the_copy_of_images_is_continued() -> None:
     cluster = marked("w1", "run1/unfinished-images")
-    steps, refusals = plan(cluster, judge(cluster)[0])
+    steps, refusals = plan(cluster, diagnose(cluster)[0])
     assert ([(s.kind, s.host, s.codes) for s in steps], refusals) == (
         [("image_copy", "w1", ("runtime.copy_unfinished",))],
         (),
     )
-    assert judge(predict(cluster, steps))[0] == ()
+    assert diagnose(predict(cluster, steps))[0] == ()
 
 
 def test_settings_of_an_addon_are_only_put_back_with_consent_and_the_oldest_last() -> None:
     cluster = marked("m2", "run1/unfinished-coredns", "run2/unfinished-coredns")
-    findings = judge(cluster)[0]
+    findings = diagnose(cluster)[0]
     steps, (refusal,) = plan(cluster, findings)
     assert (steps, refusal.consent) == ((), "addon.repair_unfinished")
     (step,), __ = plan(replace(cluster, allow=frozenset({refusal.consent})), findings)
@@ -48,12 +48,12 @@ def test_settings_of_an_addon_are_only_put_back_with_consent_and_the_oldest_last
 
 def test_a_run_that_is_still_at_work_was_not_interrupted() -> None:
     cluster = replace(marked("w1", "run1/unfinished-images"), locked_by=Holder("run1", "ann", "jump/1", "", 60))
-    assert [f.code for f in judge(cluster)[0]] == ["host.run_in_progress"]
+    assert [f.code for f in diagnose(cluster)[0]] == ["host.run_in_progress"]
 
 
 @pytest.mark.parametrize("name", ["run1/unfinished-notes", "run1/unfinished-coredns.bak", "my copy/unfinished-coredns"])
 def test_other_files_mean_nothing(name: str) -> None:
-    assert judge(marked("m1", name))[0] == ()
+    assert diagnose(marked("m1", name))[0] == ()
 
 
 @pytest.mark.parametrize("lost_at", ["system", "pack", "no_room", ""])

@@ -36,7 +36,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Finding, Node
 
 FIXTURES = Path(__file__).parents[3] / "fixtures" / "changes"
 NOW = datetime(2026, 12, 30, 21, 15, tzinfo=timezone.utc)
@@ -59,7 +59,7 @@ def node(name, address, active="active"):
 
 
 class Run:
-    """The second look, with the captured answers in place of the nodes."""
+    """The follow-up read, with the captured answers in place of the nodes."""
 
     def __init__(self, store):
         self.store, self.asked = store, []
@@ -131,7 +131,7 @@ def test_a_node_is_read_once_until_a_step_has_overwritten_a_file(run):
 
 def test_a_look_that_fails_is_reported(run, monkeypatch):
     monkeypatch.setattr(history_read, "_ask", lambda *_: "no answer within 300 s")
-    text = as_text(Judgement(FINDINGS, (), (), ()), run.look(), show="diagnosis", columns=200)
+    text = as_text(Diagnosis(FINDINGS, (), (), ()), run.look(), show="diagnosis", columns=200)
     assert "m1, w1: its configuration could not be read: no answer within 300 s" in text
 
 
@@ -338,20 +338,20 @@ def test_a_manifest_that_a_repair_holds_was_not_edited(run):
 def test_a_file_that_is_empty_is_not_listed_line_by_line(run):
     cluster = with_file(run.look(), "m1", "kube-apiserver", API, state="empty", text="")
     assert with_changes(FINDINGS[:1], cluster) == FINDINGS[:1]
-    assert " lines are missing\n" in as_text(Judgement(FINDINGS, (), (), ()), cluster, show="diagnosis")
+    assert " lines are missing\n" in as_text(Diagnosis(FINDINGS, (), (), ()), cluster, show="diagnosis")
 
 
 def test_the_terminal_the_page_and_report_json_have_the_diff(run, tmp_path):
     text = run.look().node("m1").history.files["kube-apiserver"][0].text.replace("mode=Node", "mode=<b>\x1b")
     cluster = with_file(run.cluster, "m1", "kube-apiserver", API, text=text)
-    judgement = Judgement(FINDINGS, (), (), ())
+    diagnosis = Diagnosis(FINDINGS, (), (), ())
     for is_full in (False, True):
-        shown = as_text(judgement, cluster, show="diagnosis", full=is_full)
+        shown = as_text(diagnosis, cluster, show="diagnosis", full=is_full)
         assert "- 17      - --authorization-mode=Node,RBAC\n       + 17      - --authorization-mode=<b>?\n" in shown
         assert "package containerd.io: 2.2.0-1 to 2.3.0-1" in shown
-    page = as_html(page_of(judgement, cluster, run_id="r"))
+    page = as_html(page_of(diagnosis, cluster, run_id="r"))
     assert page.index("the node booted") < page.index("mode=&lt;b&gt;?") < page.index("runtime stopped")
-    saved = json.loads(Path(report.save(tmp_path, judgement, cluster, would=0, done=(), run_id="r")).read_text())
+    saved = json.loads(Path(report.save(tmp_path, diagnosis, cluster, would=0, done=(), run_id="r")).read_text())
     assert [each["host"] for each in saved["changes"]] == ["m1", "w1"]
     assert saved["changes"][0]["files"][0]["differences"][0]["old"] == "    - --authorization-mode=Node,RBAC"
 

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits i
     config_revert_apply as config_revert,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 TABLE = '[plugins."io.containerd.cri.v1.images".registry]\n  password = "%s"\n'
@@ -29,7 +29,7 @@ def whole():
     return captured("current", "healthy").node("w1").runtime.config.content
 
 
-def judgement(real, *allow, has_history=True):
+def diagnosis(real, *allow, has_history=True):
     """containerd of w1 does not run with that configuration."""
     seen = real.replace("hunter2", "blanked").replace("hunter3", "blanked")
     cluster = captured("current", "healthy")
@@ -38,7 +38,7 @@ def judgement(real, *allow, has_history=True):
     file = ConfigFile(config.path, "toml", "ok", hashlib.sha256(real.encode()).hexdigest(), 0, seen)
     history = History({"runtime": (file,)}) if has_history else None
     nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
-    return judged(replace(cluster, nodes=nodes, allow=frozenset(allow)))
+    return diagnosed(replace(cluster, nodes=nodes, allow=frozenset(allow)))
 
 
 def written(step, there):
@@ -56,7 +56,7 @@ def written(step, there):
 
 @pytest.mark.parametrize(("has_history", "kind"), [(True, "config_revert"), (False, "runtime_config")])
 def test_an_edited_file_is_only_changed_with_a_consent_that_shows_the_lines(has_history, kind):
-    result = judgement(whole() + FIRST + SECOND, has_history=has_history)
+    result = diagnosis(whole() + FIRST + SECOND, has_history=has_history)
     assert [(each.kind, each.consent) for each in result.refusals] == [(kind, "config.revert")]
     assert '-   password = "blanked"' in result.refusals[0].diff
     assert result.steps == ()
@@ -64,7 +64,7 @@ def test_an_edited_file_is_only_changed_with_a_consent_that_shows_the_lines(has_
 
 def test_the_real_file_keeps_its_setting_and_its_secret():
     real = whole() + FIRST + SECOND
-    (step,) = judgement(real, "config.revert").steps
+    (step,) = diagnosis(real, "config.revert").steps
     assert "hunter" not in repr(step)
     assert written(step, real) == whole() + FIRST
     with pytest.raises(StepRefused, match="was changed after it was inspected"):
@@ -75,7 +75,7 @@ def test_the_real_file_keeps_its_setting_and_its_secret():
 def test_a_change_on_a_suspicion_stays_only_if_its_finding_goes(monkeypatch, looks, stays):
     """looks: x for each inspection that has the finding. The time is over after the third test."""
     files = [whole() + FIRST + SECOND]
-    (step,) = judgement(files[0], "config.revert").steps
+    (step,) = diagnosis(files[0], "config.revert").steps
     assert step.args["components"][0]["suspected"] == {}, "its start proves the repair of a runtime that was down"
     step.args["components"][0]["suspected"] = {"node.not_ready": ""}
     del step.args["components"][0]["ways"][1:]
@@ -96,7 +96,7 @@ def test_a_change_on_a_suspicion_stays_only_if_its_finding_goes(monkeypatch, loo
 
 
 def test_a_file_that_was_cut_off_is_restored_unasked():
-    result = judgement(whole()[:30])
+    result = diagnosis(whole()[:30])
     assert [(each.kind, each.consent) for each in result.steps] == [("runtime_config", "")]
 
 
@@ -117,7 +117,7 @@ def test_a_kubeconfig_that_was_cut_off_is_made_again_and_not_patched(damage, rep
     peer = Peer("m1", (ConfigFile(own.path, "kubeconfig", "ok", "b", 0, theirs.content),))
     history = History({"kubelet": (file,)}, now=now, peers={"kubelet": peer})
     nodes = tuple(replace(each, history=history) if each.name == "m2" else each for each in cluster.nodes)
-    assert [each.repair for each in judged(replace(cluster, nodes=nodes)).findings] == [repair]
+    assert [each.repair for each in diagnosed(replace(cluster, nodes=nodes)).findings] == [repair]
 
 
 @pytest.mark.parametrize("is_edited", [True, False])
@@ -135,7 +135,7 @@ def test_an_edit_of_the_runtime_is_only_offered_back_if_the_error_of_a_pod_point
     own, peers = ConfigFile(path, "toml", "ok", "a", now - 60, text), ConfigFile(path, "toml", "ok", "b", 0, whole())
     history = History({"runtime": (own,)}, now=now, peers={"runtime": Peer("m1", (peers,))})
     nodes = tuple(replace(each, history=history) if each.name == "w1" else each for each in cluster.nodes)
-    refusals = judged(replace(cluster, nodes=nodes)).refusals
+    refusals = diagnosed(replace(cluster, nodes=nodes)).refusals
     assert [(each.kind, each.consent) for each in refusals] == [("config_revert", "config.revert")] * (
         is_edited and points_at_it
     )
@@ -155,6 +155,6 @@ def test_a_recent_flag_is_only_blamed_if_the_node_names_its_value(lost, repair):
     peer = Peer("m2", (ConfigFile(path, "manifest", "ok", "b", 0, before),))
     history = History({"kube-scheduler": (own,)}, now=now, peers={"kube-scheduler": peer})
     nodes = tuple(replace(each, history=history) if each.name == "m1" else each for each in cluster.nodes)
-    (finding,) = judged(replace(cluster, nodes=nodes)).findings
+    (finding,) = diagnosed(replace(cluster, nodes=nodes)).findings
     assert ("changed shortly before: --helper" in finding.summary) == (repair == "config_revert")
     assert finding.repair == repair

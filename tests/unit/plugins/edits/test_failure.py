@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.holders.claims import claim_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.errors import read_error
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, PathState, Run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding
 
 TOKENS = "/etc/kubernetes/tokens.csv"
@@ -80,7 +80,7 @@ def _first(message: str, file_changed: int = -100) -> Finding:
     ending = Ending((run,), {TOKENS: PathState(api.now + file_changed, "-rw-------")})
     manifest = replace(api.manifest, content=text)
     down = changed(cluster, "m1", "apiserver", listening=False, started=0, manifest=manifest, ending=ending)
-    return judged(down).findings[0]
+    return diagnosed(down).findings[0]
 
 
 def test_a_file_in_no_volume_is_named_with_its_flag_and_line() -> None:
@@ -104,7 +104,7 @@ def test_copied_certificates_are_the_first_finding() -> None:
     cluster = captured("current", "healthy")
     for host in ("m2", "m3"):
         cluster = changed(cluster, host, "pki", certs=cluster.node("m1").pki.certs)
-    first = judged(cluster).findings[0]
+    first = diagnosed(cluster).findings[0]
     assert (first.severity, first.summary) == ("critical", "m2 and m3 have the certificates of m1")
 
 
@@ -118,11 +118,13 @@ def _etcd_with(flag: str, message: str = "") -> Cluster:
 
 
 def test_etcd_that_rejects_its_misspelt_address_is_reported_without_a_query() -> None:
-    first = judged(_etcd_with("--listen-clent-urls", "flag provided but not defined: -listen-clent-urls")).findings[0]
+    first = diagnosed(_etcd_with("--listen-clent-urls", "flag provided but not defined: -listen-clent-urls")).findings[
+        0
+    ]
     assert first.id == "etcd.member_unreachable@m1"
     assert first.summary.startswith("etcd exits: --listen-clent-urls (line ")
 
 
 def test_curl_is_not_blamed_if_etcd_has_no_address() -> None:
-    why = [each.why for each in judged(_etcd_with("--log-level")).unknown if each.code == "etcd.member_unreachable"]
+    why = [each.why for each in diagnosed(_etcd_with("--log-level")).unknown if each.code == "etcd.member_unreachable"]
     assert why == ["its manifest has no --listen-client-urls, at which the member could be queried"]

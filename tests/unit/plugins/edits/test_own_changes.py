@@ -6,12 +6,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from builders.probe_functions import probe_section, second_look
+from builders.probe_functions import follow_up_script, probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import history
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import read_archive
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 
 NOON = 1798804800  # 2027-01-01 12:00 UTC
 JOURNAL = """\
@@ -27,7 +27,7 @@ EDITED = "/etc/containerd/config.toml"
 def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tmp_path):
     (tmp_path / "R1").mkdir()
     (tmp_path / "R1" / "journal").write_text(JOURNAL)
-    read = history.parse(probe_section(shell, f"{second_look(tmp_path)}kr_own_changes {tmp_path}/*/journal"))
+    read = history.parse(probe_section(shell, f"{follow_up_script(tmp_path)}kr_own_changes {tmp_path}/*/journal"))
     assert read.own_changes == (
         history.OwnChange(NOON, "R1", "config_revert", "/etc/my files/config.toml"),
         history.OwnChange(NOON + 1, "R1", "config_revert", "/etc/old.conf"),
@@ -35,7 +35,7 @@ def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tm
 
 
 def test_a_node_without_a_run_has_no_own_change(shell, tmp_path):
-    section = probe_section(shell, f"{second_look(tmp_path)}kr_own_changes {tmp_path}/*/journal")
+    section = probe_section(shell, f"{follow_up_script(tmp_path)}kr_own_changes {tmp_path}/*/journal")
     assert history.parse(section).own_changes == ()
 
 
@@ -46,7 +46,7 @@ def test_the_report_says_that_a_change_was_ours_unless_the_file_was_edited_again
     changed = next(file.changed for file in w1.history.files["runtime"] if file.path == EDITED)
     repair = history.OwnChange(changed - seconds_later, "R1", "runtime_config", EDITED)
     cluster = replace(cluster, nodes=(m1, replace(w1, history=replace(w1.history, own_changes=(repair,)))))
-    text = " ".join(Report(judged(cluster), cluster, "diagnosis").text(None, full=False).split())
+    text = " ".join(Report(diagnosed(cluster), cluster, "diagnosis").text(None, full=False).split())
     assert (f"{EDITED} was changed by Kuberevive (runtime_config, run R1)" in text) is is_ours
     assert ("changed shortly before by Kuberevive" in text) is is_ours
     assert "Kuberevive itself has changed w1 in the last day: runtime_config at " in text

@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.container_starts import ContainerStart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import late_steps, steps_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -65,7 +65,7 @@ def failing(
 
 def ways(cluster):
     """The changed lines of each way of the only step."""
-    (step,) = judged(cluster).steps
+    (step,) = diagnosed(cluster).steps
     assert step.kind == "config_revert"
     (own,) = step.args["components"]
     assert not any(way["removes"] for way in own["ways"])
@@ -82,15 +82,15 @@ def test_only_the_line_that_fails_is_changed_and_nothing_is_started_before(activ
 
 
 def test_without_the_consent_nothing_is_started_either():
-    judgement = judged(failing(MKDIR, SYSCTL, allow=False))
-    assert (judgement.steps, [(no.kind, no.consent) for no in judgement.refusals]) == (
+    diagnosis = diagnosed(failing(MKDIR, SYSCTL, allow=False))
+    assert (diagnosis.steps, [(no.kind, no.consent) for no in diagnosis.refusals]) == (
         (),
         [("config_revert", "config.revert")],
     )
 
 
 def test_a_failure_of_long_ago_may_have_passed():
-    assert [step.kind for step in judged(failing(SYSCTL, allow=False, ago=900)).steps] == ["service_start"]
+    assert [step.kind for step in diagnosed(failing(SYSCTL, allow=False, ago=900)).steps] == ["service_start"]
     assert ways(failing(SYSCTL, ago=900))[0] == [optional(SYSCTL)]
 
 
@@ -134,7 +134,7 @@ def test_the_unit_of_etcd_is_not_started_before_its_repair():
 
 
 def test_a_disabled_runtime_is_only_enabled_before_its_repair():
-    steps = judged(failing(SYSCTL, unit="containerd", enabled="disabled")).steps
+    steps = diagnosed(failing(SYSCTL, unit="containerd", enabled="disabled")).steps
     assert [step.kind for step in steps] == ["service_start", "config_revert"]
     assert [steps[0].args[name] for name in ("start", "enable", "failing")] == [[], ["containerd"], ["containerd"]]
 
@@ -149,24 +149,24 @@ def test_a_disabled_runtime_is_only_enabled_before_its_repair():
     ],
 )
 def test_a_line_that_guards_something_is_not_made_optional(lines, how):
-    judgement = judged(failing("ExecReload=/bin/true", *lines, **how))
-    assert "config_revert" not in [each.kind for each in (*judgement.steps, *judgement.refusals)]
-    assert f"{DROP_IN}:3" in " ".join(judgement.findings[0].evidence)
+    diagnosis = diagnosed(failing("ExecReload=/bin/true", *lines, **how))
+    assert "config_revert" not in [each.kind for each in (*diagnosis.steps, *diagnosis.refusals)]
+    assert f"{DROP_IN}:3" in " ".join(diagnosis.findings[0].evidence)
 
 
 @pytest.mark.parametrize("state", ["failed", "refused"])
 def test_the_cause_that_a_failed_start_has_shown_is_repaired_in_the_same_run(state):
     cluster = replace(failing(SYSCTL), attempts={("kubelet_start", "w1"): state})
-    judgement = judged(cluster)
-    assert [step.kind for step in steps_of(judgement, cluster, ["kubelet", "causes"])] == ["config_revert"]
-    assert [step.kind for step in late_steps(judgement, cluster)] == ["config_revert"]
-    assert steps_of(judgement, cluster, ["runtime", "causes"]) == []
+    diagnosis = diagnosed(cluster)
+    assert [step.kind for step in steps_of(diagnosis, cluster, ["kubelet", "causes"])] == ["config_revert"]
+    assert [step.kind for step in late_steps(diagnosis, cluster)] == ["config_revert"]
+    assert steps_of(diagnosis, cluster, ["runtime", "causes"]) == []
 
 
 @pytest.mark.parametrize("kind", ["config_revert", "swap_off"])
 def test_no_other_failure_lets_a_step_run_then(kind):
     cluster = replace(failing(SYSCTL), attempts={(kind, "w1"): "failed"})
-    assert steps_of(judged(cluster), cluster, ["kubelet", "causes"]) == []
+    assert steps_of(diagnosed(cluster), cluster, ["kubelet", "causes"]) == []
 
 
 @pytest.mark.parametrize(("active", "kinds"), [("failed", []), ("inactive", ["kubelet_start"])])
@@ -205,5 +205,5 @@ def test_the_preview_offers_no_revert_of_an_edit_that_has_worked():
     cluster = changed(
         cluster, "w1", "history", boots=(NOW - 900,), runs={"kubelet": (LongRun(NOW - 890),)}, pod_starts=(start,)
     )
-    result = judged(replace(cluster, predicted=frozenset({("swap_off", "w1")})))
+    result = diagnosed(replace(cluster, predicted=frozenset({("swap_off", "w1")})))
     assert [(each.code, each.repair) for each in result.findings] == [("kubelet.down", "kubelet_start")]

@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtim
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import with_repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.what_changed import what_changed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding
 
 HEALTHY = captured("current", "healthy")
 NOW = int(HEALTHY.node("w1").host.node_time)
@@ -92,7 +92,7 @@ def outcome(finding, started):
     )
     cluster = replace(HEALTHY, nodes=tuple(replace(n, history=history) if n.name == "w1" else n for n in HEALTHY.nodes))
     (told,) = findings = with_changes((finding,), cluster)
-    (shown,) = what_changed(Judgement(findings, (), (), ()), cluster)
+    (shown,) = what_changed(Diagnosis(findings, (), (), ()), cluster)
     __, refusals = plan(cluster, with_repairs(cluster, findings))
     return PATH in told.summary, bool(shown.files), any(each.consent == "config.revert" for each in refusals)
 

@@ -10,7 +10,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption import encryption
@@ -128,7 +128,7 @@ def found(*each: encryption.EncryptionFacts | None) -> dict[str, str]:
         )
         for i, e in enumerate(each, 1)
     )
-    findings, _ = judge(Cluster(nodes, now), ("apiserver",))
+    findings, _ = diagnose(Cluster(nodes, now), ("apiserver",))
     return {f.id: f.summary for f in findings if ".encryption_" in f.code}
 
 

@@ -7,7 +7,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_kubelet, parsed_rbac, parsed_runtime
 from builders.plans import tried
 
@@ -30,7 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.visits import order
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Node
 
 NOW = datetime(2026, 1, 2, tzinfo=timezone.utc)
 PATH = "/data/kubernetes/secrets.conf"
@@ -95,7 +95,7 @@ def cluster(known: EncryptionProof | None, *reported: tuple[Rule, ...] | None, a
 
 def outcome(seen: Cluster) -> tuple[set[str], dict[str, str], dict[str, str]]:
     """(findings, step or refusal by host, could not tell) of encryption."""
-    findings, outcomes = judge(seen, ("apiserver",))
+    findings, outcomes = diagnose(seen, ("apiserver",))
     steps, refusals = plan(seen, findings)
     output = {s.host: s.title for s in steps} | {r.host: f"refused: {r.reason}" for r in refusals}
     unknown = {f"{o.code}@{o.host}": o.why for o in outcomes if o.state == "could_not_tell"}
@@ -153,7 +153,7 @@ def test_mixed_keys_need_consent_and_explain_themselves_by_the_differing_one() -
     found, output, _ = outcome(seen)
     assert found == {"key_differs@m3", "mixed_keys@m1"}
     assert "m3" not in output  # nothing is copied over a key that something was written with
-    findings, _ = judge(seen, ("apiserver",))
+    findings, _ = diagnose(seen, ("apiserver",))
     mixed = next(f for f in findings if f.code.endswith("mixed_keys"))
     assert mixed.cause == "apiserver.encryption_key_differs@m3"
     assert any("decrypts 3 records of secrets; found in m3" in line for line in mixed.evidence)
@@ -164,7 +164,7 @@ def test_what_is_rewritten_is_rewritten_through_a_master_that_serves() -> None:
     seen = cluster(proof({A: 40, B: 3}, *reported), *reported, allow=("apiserver.encryption_mixed_keys",))
 
     def peer_of(subject: Cluster) -> str:
-        steps, refusals = plan(subject, judge(subject, ("apiserver",))[0])
+        steps, refusals = plan(subject, diagnose(subject, ("apiserver",))[0])
         done = next((s for s in steps if s.kind == "encryption_rewrite"), None)
         return str(done.args["peer"]) if done else next(r.reason for r in refusals if r.kind == "encryption_rewrite")
 
@@ -261,7 +261,7 @@ def test_what_a_union_would_not_do_justice_to_is_not_merged(
     known = proof({A: 40, B: 3}, *reported, others=others)
     seen = cluster(known, *reported, allow=("apiserver.encryption_mixed_keys",))
     assert proven_config(seen).mixed
-    _, refusals = plan(seen, judge(seen, ("apiserver",))[0])
+    _, refusals = plan(seen, diagnose(seen, ("apiserver",))[0])
     assert [why in r.reason for r in refusals if r.kind == "encryption_rewrite"] == [True]
 
 
@@ -269,7 +269,7 @@ def test_the_first_master_that_is_reached_speaks_for_all() -> None:
     reported = (rules(A), rules(A), rules(A))
     seen = cluster(proof({A: 40}, *reported, closed=("/registry/secrets/x/y",), closed_count=1), *reported)
     seen = replace(seen, nodes=(replace(seen.nodes[0], reachable=False, apiserver=None), *seen.nodes[1:]))
-    findings, _ = judge(seen, ("apiserver",))
+    findings, _ = diagnose(seen, ("apiserver",))
     assert "apiserver.encryption_records_unreadable@m2" in [f.id for f in findings]
 
 
@@ -282,22 +282,22 @@ def test_a_name_in_the_records_that_the_configuration_does_not_have_is_no_cover(
 def test_two_keys_of_one_name_are_reported_but_not_while_a_rewrite_needs_them() -> None:
     reported = (rules(A, B), rules(A, B))
     known = proof({A: 40}, *reported)
-    findings, _ = judge(cluster(known, *reported), ("apiserver",))
+    findings, _ = diagnose(cluster(known, *reported), ("apiserver",))
     assert {(f.id, f.severity) for f in findings} == {
         (f"apiserver.encryption_config_invalid@{host}", "warning") for host in ("m1", "m2")
     }
     ours = replace(known, candidates=tuple(replace(c, union=True) for c in known.candidates))
-    findings, _ = judge(cluster(ours, *reported), ("apiserver",))
+    findings, _ = diagnose(cluster(ours, *reported), ("apiserver",))
     assert [f.id for f in findings] == ["apiserver.encryption_mixed_keys@m1"]
     assert "has not finished" in findings[0].summary
     half = cluster(replace(ours, candidates=ours.candidates[:1]), rules(A, B), rules(A))
-    findings, _ = judge(half, ("apiserver",))
+    findings, _ = diagnose(half, ("apiserver",))
     assert [f.id for f in findings] == ["apiserver.encryption_mixed_keys@m1"]
 
 
 def test_a_resource_that_the_cluster_does_not_have_is_reported() -> None:
     reported = ((Rule(("secrets", "secret"), rules(A)[0].providers),),) * 2
-    findings, _ = judge(cluster(proof({A: 40}, *reported), *reported), ("apiserver",))
+    findings, _ = diagnose(cluster(proof({A: 40}, *reported), *reported), ("apiserver",))
     assert {(f.id, f.severity) for f in findings} == {
         (f"apiserver.encryption_config_invalid@{host}", "info") for host in ("m1", "m2")
     }
@@ -317,7 +317,7 @@ def test_records_that_no_key_opens_are_named_and_never_touched() -> None:
     seen = cluster(known, *reported)
     found, output, _ = outcome(seen)
     assert (found, output) == ({"records_unreadable@m1"}, {})
-    findings, _ = judge(seen, ("apiserver",))
+    findings, _ = diagnose(seen, ("apiserver",))
     assert findings[0].evidence == ("/registry/secrets/x/y", "/registry/secrets/x/z (unknown format, or cut off)")
 
 
@@ -346,19 +346,19 @@ def test_a_file_that_is_gone_comes_back_and_check_mode_predicts_it(state: str) -
     broken = FileFact(PATH, state, 0, "" if state == "missing" else "600", "" if state == "missing" else "root:root")
     nodes = (master(1, rules(A)), master(2, rules(A)), master(3, (), file=broken))
     seen = Cluster(nodes, NOW, encryption=known)
-    findings, _ = judge(seen, ("apiserver",))
+    findings, _ = diagnose(seen, ("apiserver",))
     steps, _ = plan(seen, findings)
     step = next(s for s in steps if s.host == "m3")
     assert (step.phase, step.args["mode"]) == ("apiserver_encryption", "600")
     after = registry.KINDS[step.kind].after(nodes[2], step.args)
-    left, _ = judge(Cluster((*nodes[:2], after), NOW, encryption=known), ("apiserver",))
+    left, _ = diagnose(Cluster((*nodes[:2], after), NOW, encryption=known), ("apiserver",))
     assert [f.id for f in left if f.host == "m3" and "exposed" not in f.code] == []
 
 
 def test_only_clusters_with_encryption_have_its_play() -> None:
-    findings, outcomes = judge(cluster(None, None, None, None), ("apiserver",))
+    findings, outcomes = diagnose(cluster(None, None, None, None), ("apiserver",))
     assert (findings, [o for o in outcomes if o.state == "could_not_tell"]) == ((), [])
-    assert order(Judgement(findings, (), (), ()))["apiserver_encryption"] == []
+    assert order(Diagnosis(findings, (), (), ()))["apiserver_encryption"] == []
 
 
 def test_where_a_resource_lies_in_etcd() -> None:
@@ -392,7 +392,7 @@ def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -
         assert isinstance(bootstrap, registry.Refuse) is refused
         saved = replace(subject, allow=frozenset(("apiserver.encryption_keys_lost",)))
         assert isinstance(tried(registry.KINDS["rbac_bootstrap"].plan, lost, saved), registry.Planned)
-    findings, _ = judge(Cluster(nodes, NOW, encryption=closed), ("apiserver",))
+    findings, _ = diagnose(Cluster(nodes, NOW, encryption=closed), ("apiserver",))
     steps, refusals = plan(Cluster(nodes, NOW, encryption=closed), findings)
     assert "m3" not in {s.host for s in steps}
     assert any("get secrets -A -o yaml" in r.reason for r in refusals if r.host == "m3")
@@ -411,4 +411,4 @@ def test_an_api_server_that_may_have_the_only_copy_of_a_key_is_not_restarted() -
 )
 def test_keys_that_others_than_root_can_read_are_reported(mode: str, owner: str, found: bool) -> None:
     node = master(1, rules(A), file=FileFact(PATH, "ok", 300, mode, owner))
-    assert ("apiserver.encryption_config_exposed" in {f.code for f in judge(Cluster((node,), NOW))[0]}) is found
+    assert ("apiserver.encryption_config_exposed" in {f.code for f in diagnose(Cluster((node,), NOW))[0]}) is found

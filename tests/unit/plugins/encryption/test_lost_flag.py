@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.encryption.undecrypted import (
@@ -58,7 +58,7 @@ def without_flag(*candidates, count=1, **proof):
 
 def planned(cluster, *allow):
     cluster = replace(cluster, allow=frozenset(allow))
-    findings = with_repairs(cluster, judge(cluster)[0])
+    findings = with_repairs(cluster, diagnose(cluster)[0])
     steps, refusals = plan(cluster, findings)
     return [each for each in (*steps, *refusals) if each.host == "m1"], {each.id: each for each in findings}
 
@@ -107,7 +107,7 @@ def test_two_api_servers_with_a_wrong_key_are_consequences_even_if_no_key_is_pro
     for host, key in keys.items():
         facts = EncryptionFacts(APART, FileFact(APART, "ok", mode="600", owner="root:root"), rules=rules(key))
         cluster = changed(cluster, host, "apiserver", encryption=facts)
-    causes = {each.host: each.cause for each in judge(cluster)[0] if each.code == "apiserver.not_ready"}
+    causes = {each.host: each.cause for each in diagnose(cluster)[0] if each.code == "apiserver.not_ready"}
     assert causes == {host: f"apiserver.encryption_key_differs@{host}" for host in ("m1", "m2")}
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import (
     API_HELD,
     EMPTY,
@@ -25,7 +26,6 @@ from builders.etcd_nodes import (
     status,
     url,
 )
-from builders.judged import judge
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_host
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
@@ -42,7 +42,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import No
 
 
 def test_healthy_members_give_no_finding_and_every_check_an_answer() -> None:
-    findings, outcomes = judge(cluster(facts(1, hashes=tuple((n, "a") for n in "123")), facts(2), facts(3)), ("etcd",))
+    findings, outcomes = diagnose(
+        cluster(facts(1, hashes=tuple((n, "a") for n in "123")), facts(2), facts(3)), ("etcd",)
+    )
     assert findings == ()
     assert {o.state for o in outcomes} <= {"ok", "not_applicable"}
 
@@ -223,7 +225,7 @@ def test_a_full_disk_that_keeps_etcd_from_mending_its_wal_is_no_lost_data() -> N
 
 
 def test_a_disk_that_cannot_be_read_is_could_not_tell() -> None:
-    findings, outcomes = judge(
+    findings, outcomes = diagnose(
         cluster(facts(1), facts(2, **unrepaired("read 0.wal: input/output error")), facts(3)), ("etcd",)
     )
     assert findings == ()
@@ -298,7 +300,7 @@ def test_a_master_that_was_inspected_is_not_called_unreachable() -> None:
 def test_after_a_power_cut_a_quorum_is_not_lost_while_a_master_that_may_have_its_data_is_off() -> None:
     """Told that only one of three can come back, somebody restores a snapshot."""
     gone = Node("m3", ("masters",), NOW, reachable=False, why="no route to host")
-    findings, outcomes = judge(cluster(facts(1, **SILENT), facts(2, **EMPTY), gone), ("etcd",))
+    findings, outcomes = diagnose(cluster(facts(1, **SILENT), facts(2, **EMPTY), gone), ("etcd",))
     assert "etcd.quorum_lost" not in {f.code for f in findings}
     assert [o.why for o in outcomes if o.code == "etcd.quorum_lost" and o.vital] == [
         "1 of 3 etcd members are known to be usable; unknown: m3"
@@ -307,13 +309,13 @@ def test_after_a_power_cut_a_quorum_is_not_lost_while_a_master_that_may_have_its
 
 def test_all_unreachable_is_could_not_tell_and_never_lost() -> None:
     gone = [Node(f"m{i}", ("masters",), NOW, reachable=False, why="down") for i in (1, 2, 3)]
-    findings, _ = judge(cluster(*gone), ("etcd",))
+    findings, _ = diagnose(cluster(*gone), ("etcd",))
     assert [f.code for f in findings] == ["host.unreachable"] * 3
 
 
 def test_an_unreadable_data_directory_is_could_not_tell() -> None:
     hung = facts(2, **{**EMPTY, "data_unreadable": "no answer from the file system within 3 s"})
-    findings, outcomes = judge(cluster(facts(1), hung, facts(3)), ("etcd",))
+    findings, outcomes = diagnose(cluster(facts(1), hung, facts(3)), ("etcd",))
     assert findings == ()
     assert any(o.host == "m2" and o.code == "etcd.member_data_lost" and o.state == "could_not_tell" for o in outcomes)
 
@@ -409,7 +411,7 @@ def test_a_member_on_another_node_of_the_cluster_is_no_leftover() -> None:
         subject = replace(
             subject, nodes=tuple(replace(n, controllers=api) if n.is_master else n for n in subject.nodes)
         )
-        findings, _ = judge(subject, ("etcd",))
+        findings, _ = diagnose(subject, ("etcd",))
         steps, refusals = plan(subject, findings)
         assert ("etcd.member_stale_entry@m1" in codes(findings), steps) == (reported, ())
         assert ["Node w1 has this address" in r.reason for r in refusals] == [True] * reported
@@ -418,9 +420,9 @@ def test_a_member_on_another_node_of_the_cluster_is_no_leftover() -> None:
 def test_a_member_on_a_worker_outside_the_limit_is_not_removed() -> None:
     """While no API server told its address it was taken for a leftover, consent given, and the third voter was gone."""
     given = cluster(facts(1), facts(2), allow=("etcd.member_stale_entry",))
-    assert kinds(plan(given, judge(given, ("etcd",))[0])[0]) == ["etcd_stale_remove@m1"]
+    assert kinds(plan(given, diagnose(given, ("etcd",))[0])[0]) == ["etcd_stale_remove@m1"]
     given = replace(given, unseen=(Node("w1", ("workers",)),))
-    findings, _ = judge(given, ("etcd",))
+    findings, _ = diagnose(given, ("etcd",))
     assert (codes(findings), plan(given, findings)[0]) == ([], ())
 
 

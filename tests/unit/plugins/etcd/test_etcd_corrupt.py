@@ -6,8 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import NOW, SILENT, cluster, codes, decide, facts, kinds, status
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.checklist import CouldNotTell, Ok
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_cluster_checks import data_corrupt
@@ -192,7 +192,7 @@ def large(age: int = 60, error: str = "", hashes: str = "") -> list[Any]:
 def test_after_a_power_loss_a_cluster_is_not_healthy_without_its_hashes(
     members: Any, settings: dict[str, Any], is_vital: bool
 ) -> None:
-    findings, outcomes = judge(replace(cluster(*members), settings=settings), ("etcd",))
+    findings, outcomes = diagnose(replace(cluster(*members), settings=settings), ("etcd",))
     (unknown,) = (each for each in outcomes if each.state == "could_not_tell")
     assert (findings, unknown.code, bool(unknown.vital)) == ((), "etcd.data_corrupt", is_vital)
     assert all(f"m3 ({error})" in unknown.why for __, error in members[0].hash_errors)

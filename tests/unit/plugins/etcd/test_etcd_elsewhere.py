@@ -8,8 +8,8 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import MANIFESTS, NOW, SILENT, cluster, codes, decide, facts, kinds, status
-from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import managed
@@ -40,7 +40,7 @@ def without(number: int, servers: tuple[str, ...] = REMOTE, pki: PkiFacts | None
 def test_masters_without_etcd_beside_masters_with_it_are_no_finding(members: dict[str, Any]) -> None:
     """kubespray: five control planes, three of etcd."""
     subject = cluster(*(facts(i, **members) for i in (1, 2, 3)), without(4), without(5))
-    findings, outcomes = judge(subject, ("etcd",))
+    findings, outcomes = diagnose(subject, ("etcd",))
     assert [f for f in findings if f.host in ("m4", "m5")] == []
     assert {o.state for o in outcomes if o.host in ("m4", "m5")} == {"ok", "not_applicable"}
     assert etcd_membership.quorum(subject).voters == 3
@@ -62,7 +62,7 @@ def test_a_master_whose_manifest_is_gone_is_still_named(servers: tuple[str, ...]
 
 def test_whether_a_member_belongs_on_a_master_is_not_known_where_its_api_server_was_not_read() -> None:
     unread = replace(without(4), apiserver=None)
-    findings, outcomes = judge(cluster(*(facts(i) for i in (1, 2, 3)), unread), ("etcd",))
+    findings, outcomes = diagnose(cluster(*(facts(i) for i in (1, 2, 3)), unread), ("etcd",))
     assert findings == ()
     assert [o.state for o in outcomes if (o.code, o.host) == ("etcd.manifest_broken", "m4")] == ["could_not_tell"]
 
@@ -74,7 +74,7 @@ def test_external_etcd_leaves_nothing_open_and_its_old_files_are_nobodys() -> No
     subject = cluster(
         *(without(i, ("https://etcd.example:2379",), parsed_pki("/pki", certs=(old, api))) for i in (1, 2, 3))
     )
-    findings, outcomes = judge(subject, ("etcd",))
+    findings, outcomes = diagnose(subject, ("etcd",))
     assert [f.id for f in findings] == ["etcd.hosts_unlisted@m1"]
     assert {o.state for o in outcomes} == {"ok", "not_applicable", "found"}
     assert [c.name for c in managed(subject.node("m1"))] == ["apiserver"]
@@ -101,7 +101,7 @@ def test_a_member_without_a_gateway_is_not_called_unreachable(health: str | None
     assert (read.gateway_off, read.listening, read.linearizable) == (True, True, health and health == "true")
     assert (read.cert_file, read.key_file) == ("/client.crt", "/client.key"), "those that were answered"
     subject = cluster(*(replace(read, name=f"m{i}", peer_urls=facts(i).peer_urls) for i in (1, 2, 3)))
-    findings, outcomes = judge(subject, ("etcd",))
+    findings, outcomes = diagnose(subject, ("etcd",))
     assert {f.summary.endswith("does not reach a quorum") for f in findings} <= {True}
     assert {o.state for o in outcomes if o.code == "etcd.member_unreachable"} == {reported}
 

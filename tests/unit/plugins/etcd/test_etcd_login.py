@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import EMPTY, cluster, decide, facts, kinds
-from builders.judged import judge
 from unit.plugins.etcd.test_etcd_elsewhere import asked
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import not_of_cluster
@@ -30,7 +30,7 @@ def member(number: int, answers: str) -> EtcdFacts:
 @pytest.mark.parametrize("answers", ANSWERS.values(), ids=list(ANSWERS))
 def test_healthy_members_are_not_called_broken(answers: str) -> None:
     subject = cluster(*(member(number, answers) for number in (1, 2, 3)))
-    findings, outcomes = judge(subject, ("etcd",))
+    findings, outcomes = diagnose(subject, ("etcd",))
     assert findings == ()
     unknown = {each.code for each in outcomes if each.state == "could_not_tell" and WHY in each.why}
     assert unknown >= {"etcd.member_unreachable", "etcd.data_corrupt", "etcd.member_stale_entry", "etcd.learner_stuck"}

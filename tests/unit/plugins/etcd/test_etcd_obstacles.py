@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import SILENT, cluster, decide, facts
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_log import obstacle
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_log import Blocked
@@ -93,7 +93,7 @@ def test_what_it_says_itself_is_no_consequence_of_another_finding() -> None:
     """Without a quorum every silent member is one."""
     stopped = facts(2, **SILENT, log_tail=(IN_USE,), blocked=Blocked(HOLDER))
     others = (facts(1, **SILENT), facts(3, **{**SILENT, "wal_files": 0}), facts(4, **{**SILENT, "wal_files": 0}))
-    findings, _ = judge(cluster(others[0], stopped, *others[1:]), ("etcd",))
+    findings, _ = diagnose(cluster(others[0], stopped, *others[1:]), ("etcd",))
     causes = {f.id: f.cause for f in findings}
     assert causes["etcd.member_unreachable@m1"]
     assert causes["etcd.member_unreachable@m2"] == ""

@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import (
     API_HELD,
     EMPTY,
@@ -22,7 +23,6 @@ from builders.etcd_nodes import (
     members,
     status,
 )
-from builders.judged import judge
 from builders.plans import tried
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts, Member
@@ -145,7 +145,7 @@ def test_a_kubelet_that_runs_is_not_stopped_before_a_lost_member_is_held() -> No
     m2 = replace(m2, kubelet=broken, etcd=replace(m2.etcd or facts(2), **EMPTY))
     for held in ("m2", ""):
         given = replace(healthy, nodes=tuple(m2 if n.name == "m2" else n for n in healthy.nodes))
-        steps = {s.kind: s for s in plan(given, judge(given)[0])[0] if s.host == "m2"}
+        steps = {s.kind: s for s in plan(given, diagnose(given)[0])[0] if s.host == "m2"}
         assert steps["kubelet_config"].args["unheld"] == held
         if held:
             m2 = KINDS["etcd_hold"].after(m2, steps["etcd_hold"].args)

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import EMPTY
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_snapshots import Snapshot
@@ -30,7 +30,7 @@ NIGHTLY = Snapshot("/var/backups/etcd/nightly.db", 4_096_032, 1_767_000_000)
 def planned(kind: str, subject: Cluster, host: str, name: str, **cert: Any) -> Step:
     certs = tuple(replace(c, **cert) if c.name == name else c for c in facts_of(subject.node(host), PkiFacts).certs)
     subject = changed(subject, host, "pki", certs=certs)
-    return next(step for step in plan(subject, judge(subject)[0])[0] if step.kind == kind)
+    return next(step for step in plan(subject, diagnose(subject)[0])[0] if step.kind == kind)
 
 
 def replacement(**peer: Any) -> Step:

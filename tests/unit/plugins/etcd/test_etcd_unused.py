@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.emptied import emptied
 from builders.etcd_nodes import BOTH_HELD, EMPTY, SILENT, cluster, codes, decide, facts, kinds, members, status
-from builders.judged import judge
 from builders.probe_functions import probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.kubelet.start_needs import lacks
@@ -32,7 +32,7 @@ def only_master(allow=(), mounts=(), **etcd):
     (node,) = subject.nodes
     node = replace(node, etcd=replace(node.etcd, **etcd), host=replace(node.host, absent_mounts=mounts))
     subject = replace(subject, nodes=(node,), allow=frozenset(allow))
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     return findings, *plan(subject, findings)
 
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -30,7 +30,7 @@ def test_no_object_is_missing_because_a_new_cluster_lacks_it(profile: str, silen
     if silent:
         nodes = (replace(n, rbac=None, controllers=None) if n.name in silent else n for n in cluster.nodes)
         cluster = replace(cluster, nodes=tuple(nodes))
-    findings, outcomes = judge(cluster)
+    findings, outcomes = diagnose(cluster)
     assert [f.code for f in findings if f.code.startswith(("rbac.", "node.", "addon."))] == []
     assert [(step.kind, step.host) for step in plan(cluster, findings)[0]] == [("etcd_hold", "m1")]
     assert any("m1: its etcd member runs as a cluster of its own" in each.why for each in outcomes) == bool(silent)

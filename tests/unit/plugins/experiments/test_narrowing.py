@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 import pytest
 from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing, waiting
 from builders.captured import changed
-from builders.complaining import logs, outcome, settled
+from builders.logging_errors import logs, outcome, settled
 from builders.reading import read_once
 from builders.small_steps import Machine
 from builders.work import Work
@@ -28,9 +28,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.experi
     Split,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import (
-    Asked,
-    Question,
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
     Services,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -159,9 +159,9 @@ def test_what_could_not_be_tried_is_neither_blamed_nor_ruled_out(answer):
 
 
 def missed(outcomes):
-    """DNS has missed one question of a pod on w1, and its endpoints answer like this."""
-    question = Question("dns", "w1", "a/b", 7, "10.244.1.9", "10.96.0.10", 53, "udp", "answered", name="x")
-    asked = {"w1": Asked((replace(question, was_missed=True),))}
+    """DNS has missed one request of a pod on w1, and its endpoints answer like this."""
+    question = PodRequest("dns", "w1", "a/b", 7, "10.244.1.9", "10.96.0.10", 53, "udp", "answered", name="x")
+    asked = {"w1": RequestResults((replace(question, was_missed=True),))}
     cluster = replace(settled(), asked=asked, services=Services("10.96.0.1", ("10.96.0.10",), ""))
     ports = [("port_name", "metrics"), ("protocol", "TCP"), ("port", "9153")]
     ports += [("port_name", "dns"), ("protocol", "UDP"), ("port", "53")]
@@ -171,7 +171,7 @@ def missed(outcomes):
         endpoints += [("address", f"10.244.0.{number}"), ("ready", "true"), ("pod", f"dns-{number}"), ("node", "m2")]
 
     def answers(script, args, host):
-        if script == "endpoint_questions":
+        if script == "endpoint_requests":
             assert (host, args["pid"], args["endpoints"][0]) == ("w1", 7, "10.244.0.0 53")
             return "".join(f"endpoint 10.244.0.{n} {said}\n" for n, said in enumerate(outcomes)) + "@done"
         fields = [*endpoints, *ports] if "slices" in args["requests"][0] else service
@@ -248,7 +248,7 @@ def behind(url):
     }
 
     def answers(script, args, host):
-        if script == "endpoint_questions":
+        if script == "endpoint_requests":
             return f"endpoint 10.244.1.2 refused at port {args['endpoints'][0].split()[1]}\n@done"
         return f"object {urlencode(lists[args['requests'][0].partition('?')[0].rpartition('/')[2]])}\n@code=200\n@done"
 
@@ -347,8 +347,8 @@ def test_each_endpoint_is_asked_alone(shell, tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as server:
         endpoints = "\n".join(f"127.0.0.{last} {server.getsockname()[1]}" for last in (1, 2))
         here = 'KR_FACTOR=10; kr_limit() { shift 5; "$@"; }'
-        args = {"questions": "", "pid": "", "dns_name": "", "endpoints": endpoints}
-        answer = Machine(tmp_path, shell).run("endpoint_questions.sh", here, **args)
+        args = {"requests": "", "pid": "", "dns_name": "", "endpoints": endpoints}
+        answer = Machine(tmp_path, shell).run("endpoint_requests.sh", here, **args)
     assert sorted(answer.rest) == ["endpoint 127.0.0.1 answered", "endpoint 127.0.0.2 refused connection refused"]
 
 

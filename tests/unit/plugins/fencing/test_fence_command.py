@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.fencin
     Power,
     power_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import settings_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import settings_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import repair_command
 
 PROXMOX = "cpus: 2\nmaxmem: 2147483648\nname: w1\nqmpstatus: stopped\nstatus: stopped\nuptime: 0\nvmid: 101\n"

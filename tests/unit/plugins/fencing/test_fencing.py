@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.controller_nodes import node
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet
 from builders.silent import BOOT, OFF, UUID, attachment, deployment, node_object, pod, read, silent, volume
 from builders.small_steps import Machine
@@ -44,7 +44,7 @@ def database(tmp_path_factory):
 
 
 def decided(cluster):
-    findings = tuple(f for f in judge(cluster, ("controllers",))[0] if f.code in CODES)
+    findings = tuple(f for f in diagnose(cluster, ("controllers",))[0] if f.code in CODES)
     return (findings, *plan(cluster, findings))
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
@@ -119,7 +119,7 @@ def test_only_a_failure_is_a_finding(values: dict[str, Any], state: str, words: 
     said = "".join(f"@value {k} {v if isinstance(v, str) else json.dumps(v)}\n" for k, v in values.items())
     cluster, work = captured("current", "healthy"), Work(lambda *_: f"@value image r/pause:3\n{said}@done\n", "w1")
     canary = start_canary(work, cluster.node("w1"), cluster.node("m2"), 1)
-    findings, outcomes = judge(replace(cluster, pod_canaries={"w1": canary}))
+    findings, outcomes = diagnose(replace(cluster, pod_canaries={"w1": canary}))
     (outcome,) = (o for o in outcomes if o.host == "w1" and o.code == "node.canary_failed")
     assert outcome.state == state
     assert words in f"{outcome.why}{findings}"

@@ -13,7 +13,7 @@ from builders.policies import plain
 from builders.small_steps import Machine
 from builders.work import Work
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.health_tests import asking
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.health_tests import sending
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.health_tests.table import table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests import offered
@@ -23,22 +23,25 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health
     NodePort,
     Sizing,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Services
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    RequestResults,
+    Services,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 ADDRESSES = {"m1": "10.0.0.1", "m2": "10.0.0.2", "w1": "10.0.0.9"}
 
 
 def outcome(cluster, function):
-    """Return the function's state, and the code, host and severity of each finding."""
-    findings = judged(cluster).findings
+    """Return the health test's state, and the code, host and severity of each finding."""
+    findings = diagnosed(cluster).findings
     row = next(each for each in table(cluster, findings) if each.function == function)
     return row.state, [(each.code, each.host, each.severity) for each in findings]
 
 
 def with_further(**by_host):
-    asked = {host: Asked(further=each) for host, each in by_host.items()}
+    asked = {host: RequestResults(further=each) for host, each in by_host.items()}
     return replace(captured("current", "healthy"), services=Services("10.96.0.1", ("10.96.0.10",), ""), asked=asked)
 
 
@@ -51,7 +54,7 @@ def sized(passes, other_mtu=1500):
 def test_lost_large_packets_are_critical_name_their_size_and_are_followed():
     cluster = sized(1400)
     assert outcome(cluster, "large_packets") == ("fails", [("node.large_packets_lost", "w1", "critical")])
-    assert "above 1,400 bytes are lost on the way from m1 to w1" in judged(cluster).findings[0].summary
+    assert "above 1,400 bytes are lost on the way from m1 to w1" in diagnosed(cluster).findings[0].summary
     assert [(each.address, each.size) for each in failed_connections(cluster)] == [("10.244.1.2", 1401)]
 
 
@@ -81,7 +84,7 @@ class Site:
         return [{"object": each} for each in self.policies if path.startswith("/apis/networking.k8s.io/")]
 
     def script(self, name, args, host):
-        if name == "further_questions":
+        if name == "further_requests":
             hosts = {address: each for each, address in ADDRESSES.items()}
             self.tried += [(host, hosts[line.split()[0]]) for line in args["ports"]]
             lines = [f"port {line} {self.closed.get(hosts[line.split()[0]], 'answered')}" for line in args["ports"]]
@@ -94,11 +97,11 @@ class Site:
 
 @pytest.fixture
 def ask(tmp_path, monkeypatch):
-    monkeypatch.setattr(asking, "in_parallel", lambda jobs, do: [do(job) for job in jobs])
+    monkeypatch.setattr(sending, "in_parallel", lambda jobs, do: [do(job) for job in jobs])
 
     def run(site):
         cluster = captured("current", "healthy")
-        one = asking._Round(
+        one = sending._Round(
             Work(site.script), RunStore(tmp_path), cluster, cluster.node("m1"), {h: h for h in ADDRESSES}
         )
         services, asked = one.run()
@@ -204,7 +207,7 @@ def test_the_forwarders_of_each_zone_are_asked_and_nothing_else_leaves_the_node(
         places["/etc/resolv.conf /run/systemd/resolve/resolv.conf"] = tmp_path / "snmp"
         outside = 'kr_limit() { case $2 in nsenter) shift 5 ;; *) shift ;; esac; "$@"; }'
         answer = Machine(tmp_path, shell, places=places).run(
-            "further_questions.sh", outside, questions="", dns_pods="12ab-0-34cd"
+            "further_requests.sh", outside, requests="", dns_pods="12ab-0-34cd"
         )
     assert sorted(line.split(" ", 2)[2] for line in answer.rest if line) == [
         ". 127.0.0.1 other NXDOMAIN NXDOMAIN",

@@ -1,4 +1,4 @@
-"""Which questions the rules of a network policy can deny."""
+"""Which requests the rules of a network policy can deny."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health
     RunningPod,
     Surroundings,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import (
-    Question,
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
     Services,
 )
 
@@ -34,18 +34,18 @@ KNOWN = Surroundings(
     dns_pods=(COREDNS,),
 )
 SERVICES = Services("10.96.0.1", ("10.96.0.10",), "")
-POD = Question("pod_to_pod", "w1", WEB.name, 7, WEB.address, DB.address, 61009, "tcp", "timeout")
+POD = PodRequest("pod_to_pod", "w1", WEB.name, 7, WEB.address, DB.address, 61009, "tcp", "timeout")
 API = replace(POD, function="service", destination="10.96.0.1", port=443)
 DNS = replace(POD, function="dns", destination="10.96.0.10", port=53, protocol="udp", name="kubernetes.default.svc.x")
 ALL = "pod api dns"
 
 
 def denied(policies, known=KNOWN, **more):
-    """Return the questions whose timeout the policies excuse."""
+    """Return the requests whose timeout the policies excuse."""
     policies = tuple(policies) if isinstance(policies, list) else (policies,)
-    judge = Policies(Listing(SERVICES, {}, policies, surroundings=known, **more))
+    diagnose = Policies(Listing(SERVICES, {}, policies, surroundings=known, **more))
     cases = {"pod": (POD, WEB, DB), "api": (API, WEB, None), "dns": (DNS, WEB, None)}
-    return " ".join(name for name, case in cases.items() if judge.forbidding(*case))
+    return " ".join(name for name, case in cases.items() if diagnose.forbidding(*case))
 
 
 def labelled(**labels):
@@ -157,13 +157,13 @@ def test_cilium_may_ignore_a_block_of_addresses_in_the_cluster():
     [(proxied(), "REFUSED", True), (proxied(), "SERVFAIL", False), (out(), "REFUSED", False)],
 )
 def test_only_a_proxy_of_dns_answers_with_an_error(policy, said, excuses):
-    judge = Policies(Listing(SERVICES, {}, (policy,), surroundings=KNOWN))
-    assert bool(judge.forbidding(replace(DNS, outcome="error", said=said), WEB, None)) is excuses
+    diagnose = Policies(Listing(SERVICES, {}, (policy,), surroundings=KNOWN))
+    assert bool(diagnose.forbidding(replace(DNS, outcome="error", said=said), WEB, None)) is excuses
 
 
 def test_a_policy_for_the_pods_of_dns_does_not_allow_the_cache_of_a_node():
-    judge = Policies(Listing(SERVICES, {}, (out({"to": [SYSTEM]}, name="dns"),), surroundings=KNOWN))
-    assert judge.forbidding(replace(DNS, destination="169.254.25.10"), WEB, None) == "NetworkPolicy shop/dns"
+    diagnose = Policies(Listing(SERVICES, {}, (out({"to": [SYSTEM]}, name="dns"),), surroundings=KNOWN))
+    assert diagnose.forbidding(replace(DNS, destination="169.254.25.10"), WEB, None) == "NetworkPolicy shop/dns"
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.holde
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.holders.taken import _judged, taken_on
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.holders.holders import ResourceHolder
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import _consents
 
 ID = "ab" * 32
@@ -156,12 +156,12 @@ def test_a_bridge_keeps_the_address_that_pods_use():
 
 def test_a_unit_is_only_stopped_with_the_consent_that_names_it():
     cluster = failing(PORT, NGINX).allowing(frozenset(("host.remove_leftover", "host.stop_unit=other.service")))
-    judgement = judged(cluster)
-    causes = {finding.code: finding.cause for finding in judgement.findings}
+    diagnosis = diagnosed(cluster)
+    causes = {finding.code: finding.cause for finding in diagnosis.findings}
     assert causes["host.resource_taken"] == ""
     assert causes["kubelet.down"] == "host.resource_taken@w1"
-    assert "holder_remove" not in {step.kind for step in judgement.steps}
-    (refusal,) = (refusal for refusal in judgement.refusals if refusal.kind == "holder_remove")
+    assert "holder_remove" not in {step.kind for step in diagnosis.steps}
+    (refusal,) = (refusal for refusal in diagnosis.refusals if refusal.kind == "holder_remove")
     assert refusal.consent.split()[0] == "host.stop_unit=nginx.service"
 
 

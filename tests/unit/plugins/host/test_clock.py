@@ -11,7 +11,7 @@ from builders.captured import captured, changed
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.own_clock import boot_id
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -25,7 +25,7 @@ def skewed(*skews):
 
 
 def with_skews(*skews, allow=(), **more):
-    return judged(replace(skewed(*skews), allow=frozenset(allow), **more))
+    return diagnosed(replace(skewed(*skews), allow=frozenset(allow), **more))
 
 
 @pytest.mark.parametrize(
@@ -55,7 +55,7 @@ def test_without_a_right_node_a_time_server_is_the_witness(is_synchronized):
 
 def on_m1(*skews):
     cluster = changed(skewed(*skews), "m1", "host", machine="own-boot pid:[1] id")
-    return judged(replace(cluster, allow=frozenset(["host.clock_set"]), boot_id="own-boot"))
+    return diagnosed(replace(cluster, allow=frozenset(["host.clock_set"]), boot_id="own-boot"))
 
 
 @pytest.mark.parametrize("skews", [(0, MONTHS, MONTHS, MONTHS), (0, 600, -600, MONTHS), (0, 0, MONTHS, MONTHS + 9)])
@@ -78,7 +78,7 @@ def test_the_boot_of_this_machine_is_known():
 
 @pytest.mark.parametrize("allow", [[], ["host.clock_set"]])
 def test_the_plan_names_the_package_of_a_missing_hwclock(allow):
-    result = judged(replace(changed(skewed(0, 0, 0, 90), "w1", "host", has_hwclock=False), allow=frozenset(allow)))
+    result = diagnosed(replace(changed(skewed(0, 0, 0, 90), "w1", "host", has_hwclock=False), allow=frozenset(allow)))
     assert "install util-linux-extra" in (result.steps[0].title if allow else result.refusals[0].reason)
 
 

@@ -79,8 +79,8 @@ class Lab:
         return subprocess.run([*self.shell, "-s"], input=text, capture_output=True, text=True, env=env, check=False)
 
     def cluster(self, pressure, allow):
-        call = f"""rows=$(kr_ladder {self.root} 9); echo "$rows" | grep .; echo @
-        for lister in oldest largest; do echo "$rows" | kr_ladder_$lister {self.root}; done"""
+        call = f"""rows=$(kr_freeable {self.root} 9); echo "$rows" | grep .; echo @
+        for lister in oldest largest; do echo "$rows" | kr_freeable_$lister {self.root}; done"""
         ladder, listed = self.sh(("reclaimable.sh",), call, audit=self.audit).stdout.split("@\n", 1)
         rows = [line.split("\t") for line in ladder.splitlines()]
         mount = str(self.root)
@@ -306,7 +306,7 @@ def test_the_plan_has_spare_files_for_roots_reserve_which_only_go_if_needed(lab,
 
 def test_of_very_many_files_the_probe_lists_the_oldest_and_all_large_ones(lab):
     rows = """awk 'BEGIN { for (i = 0; i < 20500; i++) print "1 rotated\\t9\\t" (i < 600 ? 9 : 1) * 86400 "\\t/f" i
-      print "5 system\\t999999999\\t999999\\t/live" }' | kr_ladder_oldest /"""
+      print "5 system\\t999999999\\t999999\\t/live" }' | kr_freeable_oldest /"""
     paths = {file.path for file in candidates(lab.sh(("reclaimable.sh",), rows).stdout.splitlines())}
     assert paths == {"/live", *(f"/f{number}" for number in (*range(100), *range(600, 20500)))}
 

@@ -8,7 +8,7 @@ from builders.captured import captured, changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.scheduling.eviction import thresholds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Freeable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.reclaimable import Candidate
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 
 GIB = 1 << 30
 
@@ -28,9 +28,9 @@ def records(count, size):
 
 def planned(cluster):
     """Return the files that go unasked, and the consent that is asked for."""
-    judgement = judged(cluster)
-    files = [line for step in judgement.steps if step.kind == "disk_space" for line in step.args["files"]]
-    return files, "".join(no.consent for no in judgement.refusals if no.kind == "disk_space")
+    diagnosis = diagnosed(cluster)
+    files = [line for step in diagnosis.steps if step.kind == "disk_space" for line in step.args["files"]]
+    return files, "".join(no.consent for no in diagnosis.refusals if no.kind == "disk_space")
 
 
 @pytest.mark.parametrize(
@@ -77,4 +77,4 @@ def test_the_logs_that_have_filled_a_usual_disk_go_unasked(size):
 @pytest.mark.parametrize(("free", "severity"), [(4_000_000, "warning"), (10, "critical")])
 def test_inodes_are_counted_too(free, severity):
     cluster = with_disk(4000 * GIB, 900 * GIB, inodes=268_000_000, inodes_free=free)
-    assert [f.severity for f in judged(cluster).findings if f.code == "host.inodes_exhausted"] == [severity]
+    assert [f.severity for f in diagnosed(cluster).findings if f.code == "host.inodes_exhausted"] == [severity]

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_etcd, parsed_host, parsed_kubelet
 from builders.wire import read_probe
 
@@ -50,7 +50,7 @@ def cluster(*nodes: Node) -> Cluster:
 
 
 def found(*nodes: Node) -> list[Finding]:
-    return list(judge(cluster(*nodes), layers=("host",))[0])
+    return list(diagnose(cluster(*nodes), layers=("host",))[0])
 
 
 def disk(**change: object) -> HostFacts:
@@ -133,7 +133,7 @@ def test_busybox_time_is_understood(time: str) -> None:
 def test_a_healthy_node_has_no_finding_and_a_silent_df_is_no_ok() -> None:
     assert found(node(FINE)) == []
     silent = node(replace(FINE, disks=(), units=(), units_known=False))
-    _, outcomes = judge(cluster(silent), layers=("host",))
+    _, outcomes = diagnose(cluster(silent), layers=("host",))
     codes = {"disk_full", "inodes_exhausted", "readonly_root", "mount_missing", "swap_on", "service_disabled"}
     assert {o.code for o in outcomes if o.state == "could_not_tell"} == {f"host.{code}" for code in codes}
     assert "df did not answer" in exclusion(silent)
@@ -273,7 +273,7 @@ LOST = replace(KUBELET, running=False, healthz="", config_kind_ok=False)
 def swap_states(kubelet: KubeletFacts, *peers: KubeletFacts) -> list[str]:
     nodes = [replace(node(SWAP_ON), kubelet=kubelet)]
     nodes += [replace(node(FINE), name=f"p{i}", kubelet=peer) for i, peer in enumerate(peers)]
-    _, outcomes = judge(cluster(*nodes), layers=("host",))
+    _, outcomes = diagnose(cluster(*nodes), layers=("host",))
     return [o.state for o in outcomes if (o.code, o.host) == ("host.swap_on", nodes[0].name)]
 
 
@@ -310,7 +310,7 @@ def test_clocks(skews: tuple[float, ...], wrong: tuple[str, ...]) -> None:
 
 
 def test_an_unknown_clock_is_could_not_tell() -> None:
-    _, outcomes = judge(cluster(node(FINE, skew=None)), layers=("host",))
+    _, outcomes = diagnose(cluster(node(FINE, skew=None)), layers=("host",))
     assert [o.state for o in outcomes if o.code == "host.clock_wrong"] == ["could_not_tell"]
     assert "the clock of m1 is unknown" in clock_problem(node(FINE, skew=None), cluster())
 

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import link
@@ -89,11 +89,11 @@ def stuck(whole: Cluster, said: str) -> Cluster:
 
 
 def roots(whole: Cluster) -> list[str]:
-    return [each.code for each in judge(whole)[0] if not each.cause]
+    return [each.code for each in diagnose(whole)[0] if not each.cause]
 
 
 def steps(whole: Cluster) -> dict[str, Any]:
-    return {step.kind: step.args for step in plan(whole, with_repairs(whole, judge(whole)[0]))[0]}
+    return {step.kind: step.args for step in plan(whole, with_repairs(whole, diagnose(whole)[0]))[0]}
 
 
 HARMLESS = {
@@ -253,7 +253,7 @@ NAMED = {
 def test_what_has_no_repair_is_named_first_with_what_to_do(case: str) -> None:
     build, code, words = NAMED[case]
     whole = build().allowing(CONSENTS)
-    first = judge(whole)[0][0]
+    first = diagnose(whole)[0][0]
     assert (roots(whole), words in first.summary, advice_for(first, whole).is_exact) == ([code], True, True)
     assert set(steps(whole)) <= {"kubelet_start"}
 
@@ -279,7 +279,7 @@ def test_containerd_is_only_restarted_for_its_interface_after_the_limit_was_rais
 
 def test_a_kubelet_that_would_reject_the_kernel_is_not_restarted() -> None:
     whole = worker(protects_defaults=True)
-    assert [(finding.code, finding.severity) for finding in judge(whole)[0]] == [("host.kernel_value", "warning")]
+    assert [(finding.code, finding.severity) for finding in diagnose(whole)[0]] == [("host.kernel_value", "warning")]
     assert [lack.repairs for lack in lacks(whole.node("w1"), whole, "kubelet")] == [("kernel_setting",)]
 
 
@@ -295,7 +295,7 @@ def test_the_kernel_tells_of_a_static_pod_s_kill_that_the_runtime_has_missed(hom
 
 def test_the_limit_itself_explains_a_node_that_is_not_ready_so_that_no_edit_is_suspected() -> None:
     whole = exiting(limited(worker(), "kubelet", TasksMax=4), NO_THREAD)
-    findings = (*judge(whole)[0], Finding("node.not_ready", "w1", "critical", "w1 is not Ready"))
+    findings = (*diagnose(whole)[0], Finding("node.not_ready", "w1", "critical", "w1 is not Ready"))
     causes = {finding.code: finding.cause for finding in link(findings, whole, engine.causes())}
     assert causes["node.not_ready"] == "host.unit_limit@w1"
 
@@ -310,5 +310,5 @@ def test_a_full_run_explains_pods_that_do_not_start(free: int, found: list[str])
     run = replace(whole.node("w1").host.disks[0], mount="/run", size=50 * MIB, free=free)
     whole = changed(whole, "w1", "host", run=run, large_files=(LargeFile("/run/big", 45 * MIB),))
     assert roots(whole) == found
-    assert ("45 MiB in /run/big" in judge(whole)[0][0].evidence) is (not free)
+    assert ("45 MiB in /run/big" in diagnose(whole)[0][0].evidence) is (not free)
     assert steps(whole.allowing(CONSENTS)).get("run_enlarge", {}).get("kib") == (None if free else 114 * 1024)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.records import captured_answers, cluster_of
 
@@ -83,7 +83,7 @@ def started(*off, uptime=100, over=(), settings=None, **fields):
 
 
 def silent(cluster):
-    return next(finding for finding in judge(cluster)[0] if finding.code == "host.unreachable")
+    return next(finding for finding in diagnose(cluster)[0] if finding.code == "host.unreachable")
 
 
 def test_a_late_machine_is_not_offered_as_gone():
@@ -125,7 +125,7 @@ def test_all_machines_are_inspected_again_when_the_late_one_has_booted(monkeypat
     )
     monkeypatch.setattr(late_machines, "_PAUSE", 0)
     monkeypatch.setattr(late_machines, "_booting", lambda *__: rounds.pop(0))
-    monkeypatch.setattr(late_machines, "look", lambda __, hosts, ___: seen.extend(hosts))
+    monkeypatch.setattr(late_machines, "inspect_hosts", lambda __, hosts, ___: seen.extend(hosts))
     late_machines.await_machines(work)
     assert last_shutdown(cluster)
     assert said == [

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.records import captured_answers, cluster_of, each
 from builders.small_steps import Machine
 
@@ -23,7 +23,7 @@ def test_only_a_unit_that_the_boot_does_not_start_is_reported(by, is_disabled):
         return text.replace("UnitFileState=enabled", f"UnitFileState=disabled\n{by}")
 
     cluster = cluster_of(each(captured_answers("current"), lambda answer: answer.everywhere(disabled), "w1"))
-    codes = {f.code for f in judge(cluster)[0]}
+    codes = {f.code for f in diagnose(cluster)[0]}
     assert codes == ({"host.service_disabled"} if is_disabled else set())
     assert (cluster.node("w1").kubelet.enabled == "disabled") is is_disabled
 

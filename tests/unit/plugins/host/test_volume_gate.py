@@ -13,8 +13,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.boot.b
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.guards.volume_gate import check_volumes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -31,8 +31,8 @@ def lost(tmp_path):
 
 
 def planned(cluster):
-    judgement = judged(cluster)
-    return {step.id for step in judgement.steps}, {f"{no.kind}@{no.host}": no for no in judgement.refusals}
+    diagnosis = diagnosed(cluster)
+    return {step.id for step in diagnosis.steps}, {f"{no.kind}@{no.host}": no for no in diagnosis.refusals}
 
 
 def asks(cluster, kind, host, severity="critical"):
@@ -90,8 +90,8 @@ def test_a_worker_is_held_before_the_api_server_comes_back(lost):
     steps, refused = planned(cluster)
     assert steps == {"kubelet_hold@w1"}
     assert refused["certs_renew@m1"].later
-    usual = {step.id for step in before_run(judged(expired()), expired()).steps}
-    forecast = before_run(judged(cluster), cluster)
+    usual = {step.id for step in before_run(diagnosed(expired()), expired()).steps}
+    forecast = before_run(diagnosed(cluster), cluster)
     assert {step.id for step in forecast.steps} == {"kubelet_hold@w1", *usual}
     assert not any(no.consent for no in forecast.refusals)
     assert planned(with_consents(cluster, [CONSENT]))[0] == planned(expired())[0]
@@ -163,7 +163,7 @@ def test_the_kubelet_is_not_enabled_for_a_boot_that_lacks_the_disk(by_hand):
 
 
 def test_a_disk_that_was_mounted_by_hand_does_not_come_back(by_hand):
-    assert judged(by_hand.on(today())).findings == ()
+    assert diagnosed(by_hand.on(today())).findings == ()
     (line,) = set(answer(by_hand.on(with_disk(lab())))) - set(answer(lab()))
     assert line.startswith("critical boot.volume_lost: the volume pgdata (/mnt/pgdata) of store/db-0 is on /mnt/pgdata")
 
@@ -179,7 +179,7 @@ def test_the_line_for_the_disk_needs_no_consent_for_its_volume(by_hand):
     cluster = with_boot(
         by_hand.on(with_disk(lab())), lists={"device": ("/dev/sdb /dev/sdb  disk sata block:scsi:pci",)}
     )
-    (refusal,) = (no for no in judged(after_boot(cluster)).refusals if no.host == "w1")
+    (refusal,) = (no for no in diagnosed(after_boot(cluster)).refusals if no.host == "w1")
     assert refusal.consent == "boot.edit"
     assert {"+ /dev/sdb /mnt/pgdata ext4 noatime,nofail 0 0", "+ RequiresMountsFor=/mnt/pgdata"} <= set(refusal.diff)
 
@@ -194,6 +194,6 @@ def test_the_consent_names_a_host_and_a_volume(value, is_valid):
 
 def test_the_next_step_is_the_mount_and_not_the_consent(lost):
     cluster = lost.on(kubelet_off(today()))
-    first = next_steps(judged(cluster), cluster, again=("kuberevive", "recover"))[0]
+    first = next_steps(diagnosed(cluster), cluster, again=("kuberevive", "recover"))[0]
     assert "by hand: attach the disk of /mnt/pgdata, and mount it" in first.text
     assert first.command == ("lsblk -f; findmnt --fstab --mountpoint /mnt/pgdata",)

@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.p
     StoredPod,
     StoredVolume,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 UNPLUGGED = "/dev/sdc1 /mnt/usb ext4 nofail 0 2"
 UID = "00000001-aaaa-4bbb-8ccc-dddddddddddd"
@@ -29,15 +29,15 @@ def expired():
 
 
 def steps(cluster):
-    return {step.id for step in judged(cluster).steps}
+    return {step.id for step in diagnosed(cluster).steps}
 
 
 def consents(cluster):
-    return {refusal.consent for refusal in judged(cluster).refusals if "volume" in refusal.consent}
+    return {refusal.consent for refusal in diagnosed(cluster).refusals if "volume" in refusal.consent}
 
 
 def codes(cluster):
-    return {finding.code for finding in judged(cluster).findings}
+    return {finding.code for finding in diagnosed(cluster).findings}
 
 
 def after_a_run_that_saw(cluster, mounts):
@@ -64,7 +64,7 @@ def test_an_empty_directory_in_mnt_stops_no_recovery(tmp_path):
     volumes = replace(cluster.node("w1").host.volumes, bare=("/mnt/inbox",))
     cluster = changed(cluster, "w1", "host", volumes=volumes)
     assert steps(cluster) == steps(expired())
-    assert "host.volume_unmounted" not in {outcome.code for outcome in judged(cluster).unknown}
+    assert "host.volume_unmounted" not in {outcome.code for outcome in diagnosed(cluster).unknown}
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_mount_that_an_earlier_run_has_seen(tmp_path, mounts, is_held):
 
 def test_a_mount_that_was_given_up_is_no_finding_once_the_node_works(tmp_path):
     cluster = Site(tmp_path).pod(path="/mnt/pgdata").on(today())
-    assert judged(after_a_run_that_saw(cluster, {"/mnt/pgdata": "ext4 rw"})).findings == ()
+    assert diagnosed(after_a_run_that_saw(cluster, {"/mnt/pgdata": "ext4 rw"})).findings == ()
 
 
 @pytest.fixture(params=[{"local": "pgdata"}, {"subpath": "data"}, {"path": "/srv/pg", "unrecorded": True}])
@@ -124,7 +124,7 @@ def test_the_files_of_etcd_tell_the_path(pathless):
 def test_an_idle_worker_waits_without_a_question_until_an_api_server_tells_the_path(pathless):
     cluster = pathless.on(expired())
     assert steps(cluster) == {"kubelet_hold@w1"}
-    assert [f.severity for f in judged(cluster).findings if f.code == "kubelet.start_unsafe"] == ["warning"]
+    assert [f.severity for f in diagnosed(cluster).findings if f.code == "kubelet.start_unsafe"] == ["warning"]
     held = pathless.on(kubelet_off(expired()))
     assert "certs_renew@m1" in steps(held)
     assert "kubelet_start@w1" not in steps(held)

@@ -2,7 +2,7 @@
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.volumes import DISK, LOST_DISK, ROOT, SECRET, Site, kubelet_off, today
 
@@ -22,13 +22,13 @@ def site(tmp_path, shell):
 
 
 def found(cluster):
-    findings = [f for f in judge(cluster, ["host"])[0] if f.code in (UNMOUNTED, WRONG)]
+    findings = [f for f in diagnose(cluster, ["host"])[0] if f.code in (UNMOUNTED, WRONG)]
     assert all(f.severity == "critical" and f.host == "w1" for f in findings)
     return {f.code: f.summary for f in findings}
 
 
 def doubt(cluster):
-    outcomes = judge(cluster, ["host"])[1]
+    outcomes = diagnose(cluster, ["host"])[1]
     return " ".join(o.why for o in outcomes if (o.code, o.host, o.state) == (UNMOUNTED, "w1", "could_not_tell"))
 
 
@@ -167,13 +167,13 @@ def test_no_false_alarm(site, pod, fstab, units, mounts):
 
 def test_a_missing_mount_without_data_of_a_pod_stays_a_warning(site):
     site.fstab = LOST_DISK
-    findings = judge(site.pod(path="/srv/data").on(today()), ["host"])[0]
+    findings = diagnose(site.pod(path="/srv/data").on(today()), ["host"])[0]
     assert [(f.code, f.severity) for f in findings] == [("host.mount_missing", "warning")]
 
 
 def test_a_volume_without_a_path_on_a_ready_node_is_unknown(site):
     site.fstab = LOST_DISK
-    outcomes = judge(site.pod(local="pgdata").on(today()), ["host"])[1]
+    outcomes = diagnose(site.pod(local="pgdata").on(today()), ["host"])[1]
     assert [o.state for o in outcomes if (o.code, o.host) == (UNMOUNTED, "w1")] == ["could_not_tell"]
 
 

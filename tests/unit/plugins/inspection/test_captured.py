@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 from builders.captured import FIXTURES, captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Finding
@@ -39,7 +39,7 @@ def test_every_section_of_every_real_node_is_understood(profile: str, situation:
 @pytest.mark.parametrize(("profile", "situation"), HEALTHY)
 def test_a_healthy_cluster_has_no_finding_and_no_step(profile: str, situation: str) -> None:
     cluster = captured(profile, situation)
-    findings, outcomes = judge(cluster)
+    findings, outcomes = diagnose(cluster)
     assert [(f.code, f.host, f.evidence) for f in findings] == []
     assert [(o.code, o.host, o.why) for o in outcomes if o.state == "could_not_tell"] == []
     assert plan(cluster, findings) == ((), ())
@@ -66,7 +66,7 @@ def test_of_a_control_plane_of_units_as_much_is_known_as_of_static_pods() -> Non
 
 @pytest.mark.parametrize("profile", PROFILES)
 def test_after_the_power_loss_the_root_causes_are_named_and_no_other(profile: str) -> None:
-    findings, _ = judge(captured(profile, "power-loss"))
+    findings, _ = diagnose(captured(profile, "power-loss"))
     roots = {(f.code, f.host) for f in findings if not f.cause}
     assert roots == ROOT_CAUSES
     assert ("apiserver.down", "m1") in seen(findings)

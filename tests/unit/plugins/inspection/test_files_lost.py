@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.records import Answer, captured_answers, cluster_of
 
 # The node goes on without these.
@@ -43,7 +43,7 @@ CASES = [
 @pytest.mark.parametrize(("host", "path", "state"), CASES)
 def test_a_lost_file_is_a_finding(host: str, path: str, state: str) -> None:
     answers = tuple(_without(a, path, state) if a.name == host else a for a in captured_answers("current"))
-    findings, _ = judge(cluster_of(answers))
+    findings, _ = diagnose(cluster_of(answers))
     roots = [finding for finding in findings if not finding.cause]
     assert roots
     assert {finding.host for finding in roots} == {host}

@@ -7,7 +7,7 @@ import re
 import pytest
 import yaml
 from builders.authority import Signer
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.records import Answers, captured_answers, cluster_of, each
 from builders.unusual_etcd import external_etcd
@@ -91,7 +91,7 @@ def test_what_is_known_of_both_components_is_the_same(profile: str) -> None:
 def steps(given: Answers) -> list[tuple[str, object]]:
     """What is planned, with its arguments."""
     cluster = cluster_of(given)
-    planned: tuple[Step, ...] = plan(cluster, judge(cluster)[0])[0]
+    planned: tuple[Step, ...] = plan(cluster, diagnose(cluster)[0])[0]
     return [(s.id, s.args) for s in planned]
 
 

@@ -11,7 +11,7 @@ from types import ModuleType
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils import _inspect
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import Swap
@@ -41,7 +41,7 @@ YES_OR_NO = {
     "Comparison.is_early": "from the time of a start, on the controller; an unread view has a reason of its own",
     "Comparison.has_differed": "what the run itself has seen before",
     "Running.has_kubelet": "/proc needs no tool, and the field unread is set without an answer",
-    "Question.was_missed": "only set for a question that was answered",
+    "PodRequest.was_missed": "only set for a question that was answered",
     "LastShutdown.is_over": "without the times of the logs, the record counts for one day at most",
     "Motion.is_overdue": "what the run itself has waited for",
     "Message.is_last": "the place of a line that was read",
@@ -168,7 +168,7 @@ def test_an_api_server_is_only_ended_where_its_etcd_is_known_to_be_dead(
     healthy = captured(profile, "healthy")
     nodes = [without_curl(n, etcd_listens=listens, apiserver_started=started) for n in healthy.masters]
     cluster = Cluster((*nodes, *healthy.workers), healthy.now)
-    steps, _ = plan(cluster, judge(cluster, ("kubelet",))[0])
+    steps, _ = plan(cluster, diagnose(cluster, ("kubelet",))[0])
     starts = {s.host: s.args["dead_etcd"] for s in steps if s.kind == "kubelet_start"}
     assert starts == dict.fromkeys(("m1", "m2", "m3"), port)
 
@@ -179,14 +179,14 @@ def test_an_api_server_with_other_members_of_etcd_is_never_ended() -> None:
     assert first.apiserver
     api = replace(first.apiserver, etcd_servers=("https://127.0.0.1:2379", "https://10.77.0.12:2379"))
     cluster = Cluster((replace(first, apiserver=api), *others, *healthy.workers), healthy.now)
-    steps, _ = plan(cluster, judge(cluster, ("kubelet",))[0])
+    steps, _ = plan(cluster, diagnose(cluster, ("kubelet",))[0])
     assert [s.args["dead_etcd"] for s in steps if s.kind == "kubelet_start"] == ["", "2379", "2379"]
 
 
 def test_a_kubelet_that_nobody_could_ask_is_neither_down_nor_healthy() -> None:
     healthy = captured("current", "healthy")
     nodes = [replace(n, kubelet=replace(n.kubelet, healthz="listens")) for n in healthy.nodes if n.kubelet]
-    findings, outcomes = judge(Cluster(tuple(nodes), healthy.now), ("kubelet",))
+    findings, outcomes = diagnose(Cluster(tuple(nodes), healthy.now), ("kubelet",))
     assert findings == ()
     reported = [(o.code, o.host) for o in outcomes if o.state == "could_not_tell"]
     assert reported == [("kubelet.down", n.name) for n in nodes]
@@ -199,7 +199,7 @@ def test_whether_it_renews_its_certificate_is_not_known_where_its_configuration_
     assert node.kubelet.client
     late = replace(node.kubelet.client, not_after=healthy.now + timedelta(days=3))
     broken = replace(node.kubelet, client=late, config_kind_ok=False, rotates=False)
-    findings, _ = judge(Cluster((*healthy.masters, replace(node, kubelet=broken)), healthy.now), ("kubelet",))
+    findings, _ = diagnose(Cluster((*healthy.masters, replace(node, kubelet=broken)), healthy.now), ("kubelet",))
     assert "kubelet.config_missing" in {f.code for f in findings}
     assert "kubelet.client_cert_near_expiry" not in {f.code for f in findings}
 
@@ -212,6 +212,6 @@ def test_swap_is_left_on_where_nobody_could_look_whether_kubelet_is_healthy_with
     host = replace(node.host, swaps=("/swapfile",), active_swaps=(Swap("/swapfile", "file", 1 << 30, 0),))
     unread = replace(node, host=host, kubelet=None, sections={**node.sections, "kubelet": "timeout"})
     cluster = Cluster((*healthy.masters, unread), healthy.now)
-    findings, outcomes = judge(cluster, ("host",))
+    findings, outcomes = diagnose(cluster, ("host",))
     assert (findings, plan(cluster, findings)) == ((), ((), ()))
     assert [o.state for o in outcomes if (o.code, o.host) == ("host.swap_on", node.name)] == ["could_not_tell"]

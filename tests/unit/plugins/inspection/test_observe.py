@@ -8,7 +8,7 @@ from datetime import datetime, timezone
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.wire import observe
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.distributions import DISTRIBUTIONS, foreign
@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle, end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import script_path
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster, Diagnosis, Node
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, tzinfo=timezone.utc)
 
@@ -36,7 +36,7 @@ def test_of_half_a_section_nothing_is_believed(layer: str, end: str, why: str) -
     node = seen("@kubelet yes", begun, f"{layer}|val\tlistening\tyes", f"{layer}|val\tapi\tasked", f"{layer}|{end}")
     assert getattr(node, layer) is None
     assert node.sections[layer] == why
-    findings, outcomes = judge(Cluster((node,), NOW), (layer,))
+    findings, outcomes = diagnose(Cluster((node,), NOW), (layer,))
     assert findings == ()
     assert {o.state for o in outcomes} <= {"could_not_tell", "not_applicable"}
     assert plan(Cluster((node,), NOW), findings) == ((), ())
@@ -76,22 +76,22 @@ def test_the_time_of_an_older_look_does_not_stand_in_for_one_that_failed() -> No
 def test_of_another_distribution_one_sentence_is_reported_and_nothing_is_done_anywhere() -> None:
     node = seen("@kubelet no", "@distribution rke2")
     assert (node.reachable, node.distribution, node.host) == (True, "rke2", None)
-    findings, outcomes = judge(Cluster((node,), NOW))
+    findings, outcomes = diagnose(Cluster((node,), NOW))
     assert [(f.code, f.severity, f.repair) for f in findings] == [("host.distribution", "critical", "")]
     assert findings[0].summary.startswith("this is RKE2,")
     assert findings[0].summary.endswith("nothing was changed")
     assert outcomes == ()
-    assert cannot_settle(Judgement(findings, (), (), ()))
-    assert end(Judgement(findings, (), (), ()), 0)[1]
+    assert cannot_settle(Diagnosis(findings, (), (), ()))
+    assert end(Diagnosis(findings, (), (), ()), 0)[1]
     # Beside it a master that would get steps gets none either.
     other = captured("current", "power-loss")
     mixed = replace(other, nodes=(*other.nodes, replace(node, name="x1", groups=("workers",))))
-    found, _ = judge(mixed)
+    found, _ = diagnose(mixed)
     steps, refusals = plan(mixed, found)
     assert steps == ()
     assert refusals
     assert all("x1: this is RKE2" in r.reason for r in refusals)
-    assert order(Judgement(found, (), refusals, ()))["host"].count("x1") == 0
+    assert order(Diagnosis(found, (), refusals, ()))["host"].count("x1") == 0
     assert merge(other.nodes[0], replace(node, name="m1")).etcd is None
 
 

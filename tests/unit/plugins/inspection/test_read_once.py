@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
@@ -46,11 +46,11 @@ def without_first(cluster: Cluster) -> Cluster:
 
 @pytest.mark.parametrize(("version", "codes"), [("v1.37.0", {"kubelet.version_too_new"}), ("v1.36.1", set())])
 def test_the_version_of_a_healthy_kubelet_is_that_of_its_node_object(version: str, codes: set[str]) -> None:
-    assert {f.code for f in judge(seen(version))[0]} == codes
+    assert {f.code for f in diagnose(seen(version))[0]} == codes
 
 
 def test_a_worker_is_not_silent_because_nobody_has_read_its_lease() -> None:
-    findings, outcomes = judge(without_first(seen()))
+    findings, outcomes = diagnose(without_first(seen()))
     assert [f.id for f in findings if f.host == "w1"] == []
     assert any(o.host == "w1" and o.state == "could_not_tell" and o.vital for o in outcomes)
 
@@ -67,4 +67,4 @@ def test_a_configuration_is_only_copied_from_a_kubelet_that_is_known_to_have_the
 @pytest.mark.parametrize(("theirs", "is_found"), [("v1.36.3", True), ("v1.35.0", False)])
 def test_lost_flags_are_found_beside_healthy_kubelets_of_the_same_version(theirs: str, is_found: bool) -> None:
     cluster = seen(theirs, version="v1.36.3", flags_env=FileFact("/var/lib/kubelet/kubeadm-flags.env", "empty"))
-    assert ("kubelet.config_missing@w1" in {f.id for f in judge(cluster)[0]}) is is_found
+    assert ("kubelet.config_missing@w1" in {f.id for f in diagnose(cluster)[0]}) is is_found

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.sh_files import OF_STEPS
@@ -126,7 +126,7 @@ def test_the_credentials_of_a_control_plane_are_no_leaked_ones() -> None:
         unexpected = tuple(AdminCredential(f"/etc/kubernetes/pki/{n}", "O=system:masters") for n in names)
         shared = replace(m1.kubelet, cert_dir="/etc/kubernetes/pki", admin_credentials=unexpected)
         given = replace(m1, kubelet=shared)
-        findings, _ = judge(Cluster((given,), NOW), ("kubelet",))
+        findings, _ = diagnose(Cluster((given,), NOW), ("kubelet",))
         assert "kubelet.embedded_admin_credential" not in {f.code for f in findings}
         # What bears the name of kubelet's own files is a leak there as well.
         dated = AdminCredential("/etc/kubernetes/pki/kubelet-client-2026-01-01-00-00-00.pem", "O=system:masters")

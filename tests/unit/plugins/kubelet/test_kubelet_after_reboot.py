@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
@@ -32,7 +32,7 @@ def changed(**facts: Any) -> Cluster:
 
 def decided(subject: Cluster, code: str) -> tuple[tuple[Step, ...], tuple[Refusal, ...]] | None:
     """What is planned for that finding; None: there is none."""
-    findings = tuple(f for f in judge(subject)[0] if f.code == code)
+    findings = tuple(f for f in diagnose(subject)[0] if f.code == code)
     assert {f.host for f in findings} <= {"w1"}
     return plan(subject, findings) if findings else None
 
@@ -123,7 +123,7 @@ def test_a_node_whose_object_was_deleted_registers_again(host: str) -> None:
         )
 
     subject = replace(subject, nodes=tuple(map(forgets, subject.nodes)), allow=frozenset({"node.register"}))
-    findings = tuple(f for f in judge(subject)[0] if f.code == "node.object_missing")
+    findings = tuple(f for f in diagnose(subject)[0] if f.code == "node.object_missing")
     assert [f.host for f in findings] == [host]
     (step,), _ = plan(subject, findings)
     marks = step.args["marks"]
@@ -131,11 +131,11 @@ def test_a_node_whose_object_was_deleted_registers_again(host: str) -> None:
     if host == "m2":  # without a worker, pods have no other place
         assert marks["taints"] == ["node-role.kubernetes.io/control-plane"]
         alone = replace(subject, nodes=tuple(map(_without_workers, subject.masters)))
-        (step,), _ = plan(alone, tuple(f for f in judge(alone)[0] if f.code == "node.object_missing"))
+        (step,), _ = plan(alone, tuple(f for f in diagnose(alone)[0] if f.code == "node.object_missing"))
         marks = step.args["marks"]
         assert (marks["labels"], marks["taints"]) == (["node-role.kubernetes.io/control-plane"], [])
     predicted = predict(subject, [step])
-    assert "node.object_missing" not in {f.code for f in judge(predicted)[0]}
+    assert "node.object_missing" not in {f.code for f in diagnose(predicted)[0]}
 
 
 def test_a_worker_without_an_api_server_that_is_ready_has_that_as_its_cause() -> None:
@@ -149,7 +149,7 @@ def test_a_worker_without_an_api_server_that_is_ready_has_that_as_its_cause() ->
         api = replace(node.apiserver, readyz=500, readyz_failed=("informer-sync",))
         return replace(node, apiserver=api, controllers=replace(node.controllers, leases=leases))
 
-    findings = judge(replace(subject, nodes=tuple(map(broken, subject.nodes))))[0]
+    findings = diagnose(replace(subject, nodes=tuple(map(broken, subject.nodes))))[0]
     (worker,) = (f for f in findings if (f.code, f.host) == ("node.not_ready", "w1"))
     assert worker.cause.startswith("apiserver.not_ready@m")
 
@@ -163,7 +163,7 @@ def test_a_machine_with_cgroup_v1_needs_a_persons_word() -> None:
         f'E1220 09:00:00.000000 1 run.go:72] "command failed" err="failed to validate kubelet configuration: {CGROUP}"'
     )
     subject = changed(running=False, healthz="", log_tail=(line,), active="activating")
-    found = {f.code: f for f in judge(subject)[0]}
+    found = {f.code: f for f in diagnose(subject)[0]}
     assert found["kubelet.down"].cause == "kubelet.cgroup_outdated@w1"
     steps, refusals = plan(subject, tuple(found.values()))
     assert steps == ()
@@ -184,7 +184,7 @@ def test_a_machine_with_cgroup_v1_needs_a_persons_word() -> None:
 def test_no_consent_is_asked_that_would_only_lead_to_another_refusal(facts: dict[str, Any], why: str) -> None:
     line = f'E1220 09:00:00.000000 1 run.go:72] "command failed" err="{CGROUP}"'
     subject = changed(running=False, healthz="", log_tail=(line,), active="activating", **facts)
-    (refusal,) = (each for each in plan(subject, judge(subject)[0])[1] if each.kind == "kubelet_cgroup")
+    (refusal,) = (each for each in plan(subject, diagnose(subject)[0])[1] if each.kind == "kubelet_cgroup")
     assert refusal.consent == ""
     assert why in refusal.reason
 
@@ -201,7 +201,7 @@ def test_a_kubelet_that_exits_because_of_dockers_cgroup_driver_gets_that(outlive
     subject = changed(running=False, healthz="", log_tail=(_DRIVER,), active="activating")
     nodes = [replace(n, runtime=replace(n.runtime, live_restore=outlive)) if n.runtime else n for n in subject.nodes]
     subject = replace(subject, nodes=tuple(nodes))
-    found = {f.code: f for f in judge(subject)[0]}
+    found = {f.code: f for f in diagnose(subject)[0]}
     assert found["kubelet.down"].cause == "kubelet.cgroup_driver@w1"
     steps, refusals = plan(subject, tuple(found.values()))
     assert [step.kind for step in steps] == ([] if outlive else ["kubelet_cgroup", "kubelet_start"])
@@ -212,13 +212,13 @@ def test_a_kubelet_that_exits_because_of_dockers_cgroup_driver_gets_that(outlive
 def test_other_cgroup_drivers_that_differ_are_reported_with_the_setting() -> None:
     words = "expected cgroupsPath to be of format"
     needs = replace(facts_of(changed().node("w1"), KubeletFacts).needs, pods=without_sandbox(words))
-    found = {f.code: f for f in judge(changed(needs=needs, has_cgroup_v2=True))[0]}
+    found = {f.code: f for f in diagnose(changed(needs=needs, has_cgroup_v2=True))[0]}
     assert found["kubelet.pods_stuck"].cause == "kubelet.cgroup_driver@w1"
     driver = found["kubelet.cgroup_driver"]
     assert (driver.severity, driver.repair) == ("critical", "runtime_cgroup")
     assert any("cgroupDriver: systemd in /var/lib/kubelet/config.yaml" in line for line in driver.evidence)
 
-    (stray,) = judge(changed(stray_pods=("kubepods-pod1.slice",), has_cgroup_v2=True))[0]
+    (stray,) = diagnose(changed(stray_pods=("kubepods-pod1.slice",), has_cgroup_v2=True))[0]
     assert (stray.code, stray.severity) == ("runtime.cgroup_driver", "critical")
     assert any("SystemdCgroup = true below [plugins." in line for line in stray.evidence)
 
@@ -241,7 +241,7 @@ def test_what_follows_from_damaged_flags_is_repaired_by_restoring_them(state: An
     file = facts_of(changed().node("w1"), KubeletFacts).flags_env
     assert file is not None
     subject = changed(flags_env=replace(file, state=state), **facts)
-    findings = judge(subject)[0]
+    findings = diagnose(subject)[0]
     assert [each.code for each in findings if not each.cause] == ["kubelet.config_missing"]
     steps, refusals = plan(subject, findings)
     assert ([step.kind for step in steps], refusals) == (["kubelet_flags_file", "kubelet_start"], ())

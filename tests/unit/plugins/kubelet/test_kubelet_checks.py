@@ -8,7 +8,7 @@ import hashlib
 from dataclasses import dataclass, field, replace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_pki
 from builders.wire import read_probe
 from cryptography import x509
@@ -158,14 +158,14 @@ def cluster_of(worker: Records, *, masters: tuple[Node, ...] | None = None) -> C
 
 def found(cluster: Cluster) -> dict[str, str]:
     """code -> cause of the worker's findings."""
-    findings, outcomes = judge(cluster, ("kubelet",))
+    findings, outcomes = diagnose(cluster, ("kubelet",))
     assert not [o for o in outcomes if "check itself failed" in o.why]
     assert not [f for f in findings if f.host != cluster.nodes[-1].name]
     return {f.code: f.cause.partition("@")[0] for f in findings}
 
 
 def steps(cluster: Cluster) -> tuple[list[str], list[str]]:
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     planned, refused = plan(cluster, findings)
     return [s.kind for s in planned], [r.reason for r in refused]
 
@@ -242,7 +242,7 @@ def test_an_older_certificate_that_still_holds_is_used() -> None:
     worker.file(DATED, state="empty")
     worker.keys.update({CURRENT: "empty\t", DATED: "empty\t"})
     cluster = cluster_of(worker)
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     planned, _ = plan(cluster, findings)
     assert planned[0].args["relink"] == older
 
@@ -260,7 +260,7 @@ def test_near_expiry_only_where_rotation_did_not_happen(days: float, age: float,
     worker = Records("w1")
     worker.pem(CURRENT, *CA.sign("system:node:w1", "system:nodes", days=days, age=age), link=DATED)
     assert ("kubelet.client_cert_near_expiry" in found(cluster_of(worker))) is expected
-    steps, _ = plan(cluster_of(worker), judge(cluster_of(worker), ("kubelet",))[0])
+    steps, _ = plan(cluster_of(worker), diagnose(cluster_of(worker), ("kubelet",))[0])
     assert any(step.args.get("outlasts", 0) > days * 86400 for step in steps) is expected
 
 
@@ -283,7 +283,7 @@ def test_a_lost_kubeconfig_is_written_again_from_a_peer(state: str, content: str
     worker.down(BOOTSTRAP)
     cluster = cluster_of(worker)
     assert found(cluster)["kubelet.down"] == "kubelet.kubeconfig_missing"
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     planned, _ = plan(cluster, findings)
     assert [s.kind for s in planned] == ["kubelet_kubeconfig", "kubelet_start"]
     assert planned[0].args["server"] == "https://api.lab:6443"
@@ -333,7 +333,7 @@ def test_static_pods_that_cannot_be_read_and_strays() -> None:
         path = f"/etc/kubernetes/manifests/{name}"
         worker.lists.append(("static_pod", path))
         worker.file(path, content, state)
-    findings, _ = judge(cluster_of(worker), ("kubelet",))
+    findings, _ = diagnose(cluster_of(worker), ("kubelet",))
     reported = sorted((f.severity, f.evidence[0].partition(":")[0].rpartition("/")[2]) for f in findings)
     assert reported == [
         ("critical", "kube-apiserver.yaml"),
@@ -389,7 +389,7 @@ def test_the_effects_of_all_steps_leave_nothing_to_do() -> None:
     worker.pem(f"{PKI}/kubelet-client-2024-02-23-08-13-25.pem", *CA.sign("kubernetes-admin", "system:masters"))
     worker.down(BOOTSTRAP)
     cluster = cluster_of(worker)
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     planned, refused = plan(cluster, findings)
     assert refused == ()
     node = cluster.nodes[-1]

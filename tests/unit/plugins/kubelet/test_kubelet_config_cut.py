@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
@@ -33,7 +33,7 @@ def written(cluster: Cluster, texts: dict[str, str], told: tuple[str, ...] = ())
 
 
 def found(cluster: Cluster) -> list[str]:
-    return [f.id for f in judge(cluster)[0] if f.code.startswith("kubelet.config")]
+    return [f.id for f in diagnose(cluster)[0] if f.code.startswith("kubelet.config")]
 
 
 CUTS = {
@@ -50,7 +50,7 @@ def test_a_file_that_is_cut_off_is_found_and_restored(profile: str, cut: str) ->
     torn = re.sub(CUTS[cut], "", text_of(healthy, "m2"))
     # The value at the cut counts as told: what is there of it is read.
     cluster = written(healthy, {"m2": torn}, ("staticPodPath",) if "last" in cut else ())
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert [f.id for f in findings if not f.cause] == ["kubelet.config_missing@m2"]
     assert "staticPodPath" in findings[0].summary
     steps, refusals = plan(cluster, findings)
@@ -64,7 +64,7 @@ def test_the_other_half_of_the_masters_may_be_cut_off_too() -> None:
     torn = re.sub(CUTS["behind its kind"], "", text_of(healthy, "m2"))
     cluster = written(healthy, {"m2": torn, "m3": torn})
     assert found(cluster) == ["kubelet.config_missing@m2", "kubelet.config_missing@m3"]
-    steps, _ = plan(cluster, judge(cluster)[0])
+    steps, _ = plan(cluster, diagnose(cluster)[0])
     assert {s.args["content"] for s in steps if s.kind == "kubelet_config"} == {text_of(healthy, "m1")}
 
 

@@ -30,9 +30,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primiti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import run_undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import Undo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import steps_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import may_get_api
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import may_get_api
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_untrusted, to_plain
 
 registry.load()
@@ -73,11 +73,11 @@ def with_node_object(cluster, **fields):
 
 
 def steps(cluster, host="w1"):
-    return {step.kind: step for step in judged(cluster).steps if step.host == host}
+    return {step.kind: step for step in diagnosed(cluster).steps if step.host == host}
 
 
 def questions(cluster):
-    return {refusal.kind: refusal.consent for refusal in judged(cluster).refusals if refusal.host == "w1"}
+    return {refusal.kind: refusal.consent for refusal in diagnosed(cluster).refusals if refusal.host == "w1"}
 
 
 def gate(kind, cluster, host="w1", **args):
@@ -85,9 +85,9 @@ def gate(kind, cluster, host="w1", **args):
 
 
 def test_a_warning_does_not_kill_a_pod_unasked():
-    judgement = judged(with_admission(expiring(), RELABELLED))
-    (refusal,) = judgement.refusals
-    assert judgement.steps == ()
+    diagnosis = diagnosed(with_admission(expiring(), RELABELLED))
+    (refusal,) = diagnosis.refusals
+    assert diagnosis.steps == ()
     assert refusal.consent == "node.restart_kubelet"
     assert refusal.diff == (
         "- pod research/notebook on w1 ends, because its nodeSelector needs the label pool=fast, which the node has"
@@ -109,7 +109,7 @@ def test_a_healthy_kubelet_is_started_before_the_next_one_is_stopped():
 
 def test_one_yes_covers_the_stop_and_the_start_but_no_other_pod():
     cluster = with_admission(expiring("client"), RELABELLED)
-    answered = with_consents(cluster, [judged(cluster).refusals[0].bound_consent])
+    answered = with_consents(cluster, [diagnosed(cluster).refusals[0].bound_consent])
     assert set(steps(answered)) == {"kubelet_credential", "kubelet_start"}
     two = admission_of(NOTEBOOK, replace(NOTEBOOK, uid="2-b", name="research/other"))
     assert steps(with_admission(answered, two)) == {}
@@ -201,9 +201,9 @@ def test_a_stopped_kubelet_starts_without_an_api_and_names_its_pods():
 def test_the_power_loss_needs_no_consent():
     cluster = captured("current", "power-loss")
     after_boot = Admission(pods=(LocalPod("1-a", "research/notebook", has_empty_dir=True),))
-    read = judged(with_admission(cluster, after_boot, "m1", "m2", "m3", "w1"))
+    read = diagnosed(with_admission(cluster, after_boot, "m1", "m2", "m3", "w1"))
     assert "kubelet_start@w1" in [step.id for step in read.steps]
-    assert (read.steps, read.refusals) == (judged(cluster).steps, judged(cluster).refusals)
+    assert (read.steps, read.refusals) == (diagnosed(cluster).steps, diagnosed(cluster).refusals)
 
 
 def test_with_expired_certificates_the_question_waits_for_the_renewal():
@@ -228,14 +228,14 @@ def expired_under_running_pods():
 def just_renewed():
     """The same when the kubelets have their turn: no API server is back yet."""
     cluster = expired_under_running_pods()
-    cluster = predict(cluster, [step for step in judged(cluster).steps if step.phase in ("host", "pki")])
+    cluster = predict(cluster, [step for step in diagnosed(cluster).steps if step.phase in ("host", "pki")])
     return replace(cluster, predicted=frozenset(), attempts=dict.fromkeys(cluster.predicted, "done"))
 
 
 def test_expired_kubelets_with_running_pods_are_put_off_until_the_controllers_have_their_turn():
-    first = judged(expired_under_running_pods())
+    first = diagnosed(expired_under_running_pods())
     assert not any(refusal.consent for refusal in first.refusals)
-    assert {"m1", "w1"} <= put_off_hosts(judged(just_renewed())) <= set(order(first)["controllers"])
+    assert {"m1", "w1"} <= put_off_hosts(diagnosed(just_renewed())) <= set(order(first)["controllers"])
 
 
 @pytest.mark.parametrize(
@@ -250,22 +250,22 @@ def test_expired_kubelets_with_running_pods_are_put_off_until_the_controllers_ha
 )
 def test_the_second_turn_makes_the_harmless_repairs_that_were_put_off(admission, hosts, attempts, kinds):
     cluster = replace(with_admission(expiring("client"), admission), attempts=attempts)
-    assert [step.kind for step in steps_of(judged(cluster), cluster, [PUT_OFF], hosts)] == kinds
+    assert [step.kind for step in steps_of(diagnosed(cluster), cluster, [PUT_OFF], hosts)] == kinds
 
 
 def test_the_second_turn_waits_until_an_api_server_works(monkeypatch):
     clusters = [just_renewed(), just_renewed(), replace(healthy(), attempts={("certs_renew", "m1"): "done"})]
-    answers = iter([(judged(cluster), cluster) for cluster in clusters])
+    answers = iter([(diagnosed(cluster), cluster) for cluster in clusters])
     monkeypatch.setattr(awaiting, "evaluate", lambda work, scope: next(answers))
     monkeypatch.setattr(awaiting, "_PAUSE", 0)
     work = Mock()
     assert awaiting.await_api(work, Scope("nothing", {}, {}), 360)[1] is clusters[-1]
-    assert work.look_again.call_count == 2
+    assert work.inspect_again.call_count == 2
 
 
 def test_no_api_server_is_awaited_unless_the_control_plane_was_repaired():
     cluster = replace(just_renewed(), attempts={("service_start", "w1"): "done"})
-    assert not may_get_api(judged(cluster), cluster)
+    assert not may_get_api(diagnosed(cluster), cluster)
 
 
 def test_a_restore_cannot_wait_for_an_api_so_its_question_names_the_pods_at_once():
@@ -316,7 +316,7 @@ def test_the_kubelet_of_a_cordoned_node_is_neither_enabled_nor_started_unasked()
     cluster = stopped(with_node_object(healthy(), is_cordoned=True))
     assert steps(cluster) == {}
     assert questions(cluster) == dict.fromkeys(("service_start", "kubelet_start"), "node.end_maintenance")
-    answered = with_consents(cluster, [judged(cluster).refusals[0].bound_consent])
+    answered = with_consents(cluster, [diagnosed(cluster).refusals[0].bound_consent])
     assert set(steps(answered)) == set(steps(stopped(healthy()))) == {"service_start", "kubelet_start"}
 
 

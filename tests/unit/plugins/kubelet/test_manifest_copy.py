@@ -13,7 +13,7 @@ from typing import Any
 import pytest
 import yaml
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_etcd
 from builders.probe_functions import probe_section
 from builders.putting import put_args
@@ -49,7 +49,7 @@ def decided(name: str, exits: bool = True, etcd: bool = True) -> tuple[tuple[Ste
     member = replace(facts_of(m1, EtcdFacts), linearizable=etcd)
     m1 = replace(m1, kubelet=replace(kubelet, pods=(*kubelet.pods, copy)), apiserver=api, etcd=member)
     cluster = replace(cluster, nodes=(m1, *cluster.nodes[1:]))
-    return plan(cluster, tuple(f for f in judge(cluster)[0] if f.code == "kubelet.manifest_shadowed"))
+    return plan(cluster, tuple(f for f in diagnose(cluster)[0] if f.code == "kubelet.manifest_shadowed"))
 
 
 @pytest.mark.parametrize("name", ["kube-apiserver.yaml.bak", "kube-apiserver.yaml.812.2026-12-24@03:00:00~", "old"])
@@ -80,12 +80,12 @@ def with_copy(component: str, name: str, **differs: Any) -> Cluster:
 @pytest.mark.parametrize("component", ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"])
 def test_a_backup_that_differs_is_moved_although_the_component_works(component: str) -> None:
     cluster = with_copy(component, f"{component}.yaml.bak")
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert [(f.id, f.severity) for f in findings] == [("kubelet.manifest_shadowed@m2", "critical")]
     assert [each["component"] for step in plan(cluster, findings)[0] for each in step.args["pods"]] == [component]
     assert [r.consent for r in plan(replace(cluster, allow=frozenset()), findings)[1]] == ["kubelet.manifest_shadowed"]
     for name in ("a.bak", "own.yaml"):  # it does not run, or it may be meant to
-        assert [(f.severity, f.repair) for f in judge(with_copy(component, name))[0]] == [("warning", "")]
+        assert [(f.severity, f.repair) for f in diagnose(with_copy(component, name))[0]] == [("warning", "")]
 
 
 def test_etcd_is_never_forced_into_a_new_cluster_that_way() -> None:
@@ -93,14 +93,14 @@ def test_etcd_is_never_forced_into_a_new_cluster_that_way() -> None:
     own = facts_of(cluster.node("m2"), EtcdFacts).manifest
     assert own
     cluster = changed(cluster, "m2", "etcd", manifest=replace(own, content=f"{own.content}    - --force-new-cluster"))
-    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    steps, (refusal,) = plan(cluster, diagnose(cluster)[0])
     assert (steps, "a cluster of its own" in refusal.reason) == ((), True)
 
 
 @pytest.mark.parametrize("differs", [{"mounts": ("/var/lib/etcd-old",)}, {"image": "etcd:3.4"}])
 def test_etcd_never_gets_other_data_or_another_version_that_way(differs: dict[str, Any]) -> None:
     cluster = with_copy("etcd", "etcd.yaml.bak", **differs)
-    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    steps, (refusal,) = plan(cluster, diagnose(cluster)[0])
     assert (steps, "other data or another version" in refusal.reason) == ((), True)
 
 
@@ -150,7 +150,7 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
     cluster = replace(
         changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"] * allow)
     )
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     (root,) = (f for f in findings if not f.cause)
     assert (root.summary, root.severity == "critical") == (
         "an upgrade of m2 from v1.36.3 to v1.36.10 is unfinished",
@@ -182,7 +182,7 @@ APISERVER_MANIFEST=/a
     pods = tuple(replace(pod, image=image) if "apiserver" in pod.path else pod for pod in pods)
     cluster = changed(cluster, "m2", "apiserver", listening=False, readyz=0)  # the old process has not ended yet
     cluster = replace(changed(cluster, "m2", "kubelet", pods=pods), allow=frozenset(["kubelet.upgrade_undo"]))
-    assert ("upgrade_undo" in [step.kind for step in plan(cluster, judge(cluster)[0])[0]]) is is_undone
+    assert ("upgrade_undo" in [step.kind for step in plan(cluster, diagnose(cluster)[0])[0]]) is is_undone
 
 
 @pytest.mark.parametrize(
@@ -199,10 +199,10 @@ def test_an_upgrade_of_etcd_or_of_a_vendors_images_is_undone(component: str, old
     cluster = replace(
         changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"])
     )
-    (step,), _ = plan(cluster, judge(cluster)[0])
+    (step,), _ = plan(cluster, diagnose(cluster)[0])
     assert step.args["rows"] == [f"{image}|registry.k8s.io/{component}:{old}|{FOLDER}/{component}.yaml"]
     runs = changed(cluster, "m2", "kubelet", needs=PodNeeds())
-    assert [f.code for f in judge(runs)[0]] == ["kubelet.upgrade_unfinished"] * (component != "etcd")
+    assert [f.code for f in diagnose(runs)[0]] == ["kubelet.upgrade_unfinished"] * (component != "etcd")
 
 
 @pytest.mark.parametrize("listed", [(), None])
@@ -214,12 +214,12 @@ def test_a_node_that_has_lost_its_images_is_not_downgraded(component, new, liste
     needs = PodNeeds(errors=tuple(f'Back-off pulling image "{pod.image}": ImagePullBackOff' for pod in pods))
     cluster = changed(changed(cluster, "m2", "kubelet", pods=pods, needs=needs), "m2", "runtime", plane_images=listed)
     cluster = replace(cluster, allow=frozenset(["kubelet.upgrade_undo"]))
-    assert "upgrade_undo" not in [step.kind for step in plan(cluster, judge(cluster)[0])[0]]
+    assert "upgrade_undo" not in [step.kind for step in plan(cluster, diagnose(cluster)[0])[0]]
 
 
 @pytest.mark.parametrize("ending", [".yaml.bak2", ".yaml.20240101", ".yaml-backup", "_bak.yaml"])
 def test_any_name_that_begins_with_that_of_the_manifest_is_a_backup(ending: str) -> None:
-    assert [f.id for f in judge(with_copy("etcd", f"etcd{ending}"))[0]] == ["kubelet.manifest_shadowed@m2"]
+    assert [f.id for f in diagnose(with_copy("etcd", f"etcd{ending}"))[0]] == ["kubelet.manifest_shadowed@m2"]
 
 
 def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
@@ -228,7 +228,7 @@ def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
     cluster = changed(
         cluster, "m2", "kubelet", pods=tuple(replace(p, image=p.image.replace("36.3", "36.10")) for p in pods)
     )
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert [(f.summary, f.severity) for f in findings] == [
         (f"the control plane of {name} has v1.36.3, although the cluster was upgraded to v1.36.10", "warning")
         for name in ("m1", "m3")
@@ -396,7 +396,7 @@ def test_the_only_control_plane_node_misses_the_manifest_of_its_own_etcd(servers
     cluster = replace(cluster, nodes=(replace(cluster.node("m1"), etcd=parsed_etcd(present=False)),))
     cluster = changed(cluster, "m1", "kubelet", addresses=(("eth0", "10.77.1.11"),))
     cluster = changed(cluster, "m1", "apiserver", listening=False, readyz=0, etcd_servers=(servers,))
-    findings = tuple(f for f in judge(cluster)[0] if f.code == "etcd.manifest_broken")
+    findings = tuple(f for f in diagnose(cluster)[0] if f.code == "etcd.manifest_broken")
     both = "kubelet.manifest_missing kubelet.manifest_generated"  # the first alone would only lead to the second
     assert [r.consent for r in plan(cluster, findings)[1]] == [both] * is_lost
     allowed = replace(cluster, allow=frozenset({"kubelet.manifest_missing", "kubelet.manifest_generated"}))

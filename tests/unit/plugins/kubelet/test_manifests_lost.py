@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.records import Answer, captured_answers, cluster_of
 from builders.work import Work, planned
 
@@ -49,7 +49,7 @@ def emptied(*names: str, upgraded: tuple[str, ...] = ()) -> Cluster:
 
 
 def restoring(subject: Cluster) -> Step:
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     roots = {f.code for f in findings if not f.cause}
     assert roots <= {"apiserver.manifest_broken", "etcd.manifest_broken", "controllers.manifest_broken"}, roots
     steps, _ = plan(subject, findings)
@@ -89,7 +89,7 @@ def test_a_manifest_of_etcd_that_was_cut_off_is_restored_unasked(like: str, befo
 def test_the_consent_for_an_edited_manifest_shows_the_members_own_name() -> None:
     text = captured("current", "healthy").node("m2").etcd.manifest.content
     subject = with_etcd_manifest(text.replace("- --name=m2", "--name m2"))
-    (refusal,) = [r for r in plan(subject, judge(subject)[0])[1] if r.kind == "manifest_restore"]
+    (refusal,) = [r for r in plan(subject, diagnose(subject)[0])[1] if r.kind == "manifest_restore"]
     assert refusal.consent == "config.revert"
     assert "+     - --name=m2" in refusal.diff
 
@@ -97,7 +97,7 @@ def test_the_consent_for_an_edited_manifest_shows_the_members_own_name() -> None
 @pytest.mark.parametrize(("upgraded", "peer"), [(("m1",), "m3"), (("m2", "m3"), "m3"), (("m1", "m2"), "m1")])
 def test_during_an_upgrade_they_come_from_a_peer_of_the_same_version(upgraded: tuple[str, ...], peer: str) -> None:
     subject = emptied("etcd", "kube-apiserver", upgraded=upgraded)
-    (step,) = [s for s in plan(subject, judge(subject)[0])[0] if s.kind == "manifest_restore"]
+    (step,) = [s for s in plan(subject, diagnose(subject)[0])[0] if s.kind == "manifest_restore"]
     assert {m["peer"] for m in step.args["manifests"]} == {peer}
 
 
@@ -110,7 +110,7 @@ def test_during_an_upgrade_they_come_from_a_peer_of_the_same_version(upgraded: t
 )
 def test_no_component_changes_its_version(upgraded: tuple[str, ...], more: tuple[str, ...], why: str) -> None:
     subject = emptied("kube-apiserver", *more, upgraded=upgraded)
-    (refusal,) = [r for r in plan(subject, judge(subject)[0])[1] if r.kind == "manifest_restore"]
+    (refusal,) = [r for r in plan(subject, diagnose(subject)[0])[1] if r.kind == "manifest_restore"]
     assert why in refusal.reason
 
 
@@ -243,7 +243,7 @@ def test_a_manifest_that_was_moved_away_needs_consent() -> None:
     api = replace(m2.apiserver, manifest=None, parses=False, parse_error="", expected=f"{PLACE}/kube-apiserver.yaml")
     moved = replace(m2, apiserver=api, kubelet=replace(m2.kubelet, pods=there))
     subject = replace(subject, nodes=tuple(moved if n.name == "m2" else n for n in subject.nodes))
-    steps, refusals = plan(subject, judge(subject)[0])
+    steps, refusals = plan(subject, diagnose(subject)[0])
     assert "manifest_restore" not in {step.kind for step in steps}
     assert "kubelet.manifest_missing" in {refusal.consent for refusal in refusals}
     allowed = replace(subject, allow=frozenset(("kubelet.manifest_missing",)))
@@ -261,7 +261,7 @@ def test_an_etcd_that_the_cluster_does_not_know_any_more_stays_down() -> None:
         return replace(node, etcd=replace(node.etcd, members=members))
 
     nodes = [forgotten(node) for node in subject.nodes]
-    _, refusals = plan(replace(subject, nodes=tuple(nodes)), judge(subject)[0])
+    _, refusals = plan(replace(subject, nodes=tuple(nodes)), diagnose(subject)[0])
     assert any("has no member at https://10.77.1.12:2380" in refusal.reason for refusal in refusals)
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_controllers, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.serving import NOW, OWN, asked, pem
@@ -89,7 +89,7 @@ def without_configs(cluster: Cluster) -> Cluster:
 
 
 def found(cluster: Cluster) -> dict[tuple[str, str], str]:
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     return {(f.code.removeprefix("kubelet."), f.host): f.severity for f in findings if "serving" in f.code}
 
 
@@ -278,8 +278,8 @@ def test_a_host_name_of_its_own_choice_is_not_approved() -> None:
     ],
 )
 def test_what_waits_for_approval(serving: Cert, requests: tuple[ServingRequest, ...], severity: str) -> None:
-    judged = found(cluster_of(*requests, serving=serving))
-    assert judged.get(("serving_csr_pending", "w1"), "") == severity
+    diagnosed = found(cluster_of(*requests, serving=serving))
+    assert diagnosed.get(("serving_csr_pending", "w1"), "") == severity
 
 
 def test_unexpected_requests_are_reported_with_their_node_or_the_first_master() -> None:
@@ -287,7 +287,7 @@ def test_unexpected_requests_are_reported_with_their_node_or_the_first_master() 
     other = asked(name="other", username="system:node:w9")
     cluster = cluster_of(forged, other)
     assert set(found(cluster)) == {("serving_csr_unexpected", "w1"), ("serving_csr_unknown_node", "m1")}
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     assert [f.repair for f in findings] == ["", ""]
     summaries = " ".join(f.summary for f in findings)
     assert "forged, a request for a kubelet's serving certificate, is not approved: 'api' is not a name" in summaries
@@ -298,12 +298,12 @@ def test_unexpected_requests_are_reported_with_their_node_or_the_first_master() 
 
 def test_many_requests_of_unknown_nodes_are_one_finding() -> None:
     cluster = cluster_of(*(asked(name=f"csr-{i}", username=f"system:node:x{i}") for i in range(20)))
-    (finding,) = judge(cluster, ("kubelet",))[0]
+    (finding,) = diagnose(cluster, ("kubelet",))[0]
     assert (finding.code, finding.summary[:20]) == ("kubelet.serving_csr_unknown_node", "at least 20 requests")
 
 
 def test_it_is_unknown_where_no_api_server_answers() -> None:
-    _, outcomes = judge(cluster_of(reported=False), ("kubelet",))
+    _, outcomes = diagnose(cluster_of(reported=False), ("kubelet",))
     states = {(o.code, o.host): o.state for o in outcomes}
     assert states["kubelet.serving_csr_pending", "w1"] == "could_not_tell"
     assert states["kubelet.serving_csr_pending", "m1"] == "not_applicable"
@@ -323,13 +323,13 @@ def test_half_a_pair_keeps_the_kubelet_from_starting() -> None:
     half = cert(200, 5, "kubelet.crt", key_path=f"{PKI}/kubelet.key", key_state="missing")
     assert found(cluster_of(serving=half, serving_by="itself")) == {("serving_cert_unusable", "w1"): "warning"}
     down = cluster_of(serving=half, serving_by="itself", running=False, healthz="", active="failed")
-    findings, _ = judge(down, ("kubelet",))
+    findings, _ = diagnose(down, ("kubelet",))
     causes = {f.code: f.cause for f in findings}
     assert causes["kubelet.down"] == "kubelet.serving_cert_unusable@w1"
 
 
 def _steps(cluster: Cluster) -> tuple[dict[str, dict[str, Any]], dict[str, str]]:
-    findings, _ = judge(cluster, ("kubelet",))
+    findings, _ = diagnose(cluster, ("kubelet",))
     seen = tuple(replace(n, clock_skew=0.0) for n in cluster.nodes)
     steps, refusals = plan(replace(cluster, nodes=seen), findings)
     return {s.kind: s.args for s in steps}, {r.kind: r.reason for r in refusals}

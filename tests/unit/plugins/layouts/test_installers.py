@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.rbac im
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.owner import of_managed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 HEALTHY = captured("current", "healthy")
 for each in HEALTHY.masters:  # the capture lacks them
@@ -34,7 +34,7 @@ def with_cert(cluster, host, name, **changes):
 
 def step(cluster, kind):
     allowed = cluster.allowing(frozenset({f"repair.apply={kind}"}))
-    (found,) = (each for each in judged(allowed).steps if each.kind == kind)
+    (found,) = (each for each in diagnosed(allowed).steps if each.kind == kind)
     return found
 
 
@@ -131,7 +131,7 @@ def cut_off(cluster, host):
 
 def test_localhost_is_never_to_be_pointed_at_another_machine():
     cluster = cut_off(with_pod(HEALTHY, "w1", "nginx-proxy"), "w1")
-    (found,) = (each for each in judged(cluster).findings if each.code == "kubelet.endpoint_unreachable")
+    (found,) = (each for each in diagnosed(cluster).findings if each.code == "kubelet.endpoint_unreachable")
     assert "/etc/hosts" not in " ".join(found.evidence)
     assert "static pod in /etc/kubernetes/manifests/nginx-proxy.yml" in found.evidence[1]
 
@@ -151,7 +151,7 @@ def test_a_stopped_balancer_of_one_node_is_started():
     ],
 )
 def test_units_that_pods_need(name, enabled, is_started):
-    steps = judged(with_unit(HEALTHY, "w1", name, active="inactive", enabled=enabled)).steps
+    steps = diagnosed(with_unit(HEALTHY, "w1", name, active="inactive", enabled=enabled)).steps
     assert [name in each.title for each in steps] == [True] * is_started
 
 
@@ -179,7 +179,7 @@ def test_a_malformed_service_range_says_nothing_about_the_name_server(services):
 
 def test_an_empty_environment_file_of_etcd_is_named():
     cluster = changed(HEALTHY, "m2", "etcd", unit="etcd", manifest=None, parses=False, empty_files=("/etc/etcd.env",))
-    (found,) = (each for each in judged(cluster).findings if each.code == "etcd.unit_damaged")
+    (found,) = (each for each in diagnosed(cluster).findings if each.code == "etcd.unit_damaged")
     assert found.summary.startswith("/etc/etcd.env is empty")
 
 
@@ -187,4 +187,4 @@ def test_an_empty_environment_file_of_etcd_is_named():
 def test_ipv6_forwarding_only_counts_with_ipv6_services(ranges, hosts):
     flags = (*HEALTHY.node("m1").apiserver.flags, f"--service-cluster-ip-range={ranges}")
     cluster = changed(changed(HEALTHY, "m1", "apiserver", flags=flags), "w1", "host", ipv6_forward=False)
-    assert [each.host for each in judged(cluster).findings if each.code == "host.ipv6_forward_off"] == hosts
+    assert [each.host for each in diagnosed(cluster).findings if each.code == "host.ipv6_forward_off"] == hosts

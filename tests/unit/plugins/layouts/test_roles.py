@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 import yaml
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import EMPTY, NOW, SILENT, cluster, codes, decide, facts, kinds, members, url
-from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd, parsed_pki
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.etcd_membership import quorum
@@ -32,7 +32,7 @@ def external(*etcd):
 
 
 def role_findings(subject):
-    return [(f.host, f.severity) for f in judge(subject, ("host",))[0] if f.code == "host.role_differs"]
+    return [(f.host, f.severity) for f in diagnose(subject, ("host",))[0] if f.code == "host.role_differs"]
 
 
 def on_workers(first, second):
@@ -160,5 +160,5 @@ def test_the_inventory_gets_a_group_of_etcd_hosts():
 def test_only_an_etcd_host_without_a_member_and_certificates_was_reset():
     subject = external(facts(1), parsed_etcd(present=False))
     hosts = tuple(replace(each, pki=parsed_pki(), sections={"etcd": "ok", "pki": "ok"}) for each in subject.etcd_only)
-    found = [f.host for f in judge(replace(subject, etcd_only=hosts))[0] if f.code == "etcd.host_reset"]
+    found = [f.host for f in diagnose(replace(subject, etcd_only=hosts))[0] if f.code == "etcd.host_reset"]
     assert found == ["e2"]

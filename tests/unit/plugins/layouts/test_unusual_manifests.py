@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 import yaml
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.rewritten import FORMS, rewritten, with_files
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import (
@@ -25,7 +25,7 @@ PROFILES = ("current", "legacy")
 
 def no_finding(cluster: Cluster) -> None:
     """No finding, no step, and no check that could not tell."""
-    findings, outcomes = judge(cluster)
+    findings, outcomes = diagnose(cluster)
     assert [(f.code, f.host, f.evidence) for f in findings] == []
     assert [(o.code, o.host, o.why) for o in outcomes if o.state == "could_not_tell"] == []
     assert plan(cluster, findings) == ((), ())
@@ -116,7 +116,7 @@ def of_m1(cluster: Cluster, **changes: Any) -> Cluster:
 
 def misdirected(cluster: Cluster) -> str:
     """What the check says of the first master."""
-    _, outcomes = judge(cluster)
+    _, outcomes = diagnose(cluster)
     return next(
         o.state for o in outcomes if (o.code, o.host) == ("apiserver.probe_misdirected", cluster.masters[0].name)
     )
@@ -136,13 +136,13 @@ def test_a_port_that_nobody_names_is_reported_by_what_listens_and_by_how_long_it
 @pytest.mark.parametrize("name", ["README", "README.md", "notes.txt", "kube-apiserver.yaml~", "x.swp"])
 def test_what_is_no_manifest_is_a_stray_file_and_nothing_worse(name: str) -> None:
     cluster = rewritten("current", lambda _, text: text, with_files(**{name: "Do not edit: see the wiki.\n- [ ] x: {"}))
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert {(f.code, f.severity, f.repair) for f in findings} == {("kubelet.manifest_broken", "warning", "")}
     assert plan(cluster, findings)[0] == ()
 
 
 def test_a_torn_manifest_is_critical_still() -> None:
-    findings, _ = judge(rewritten("current", lambda _, text: text, with_files(**{"kube-vip.yaml": "kind: [Po"})))
+    findings, _ = diagnose(rewritten("current", lambda _, text: text, with_files(**{"kube-vip.yaml": "kind: [Po"})))
     assert {(f.code, f.severity) for f in findings} == {("kubelet.manifest_broken", "critical")}
 
 

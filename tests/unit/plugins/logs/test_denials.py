@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.complaining import dns_logs, outcome
+from builders.logging_errors import dns_logs, outcome
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.grants import Grant
 

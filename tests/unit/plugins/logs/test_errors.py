@@ -7,12 +7,8 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import changed
-from builders.complaining import addon_logs, dns_logs, logs, outcome, settled
+from builders.logging_errors import addon_logs, dns_logs, logs, outcome, settled
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.complaints import (
-    complaint_behind,
-    complaints_of,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.errors import (
     Forbidden,
     Refused,
@@ -21,6 +17,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.
     read_error,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.following import with_error_causes
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.logs.logged_errors import (
+    error_behind,
+    errors_of,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
@@ -91,14 +91,14 @@ def test_a_running_add_on_does_not_keep_failing_with_what_it_logs_once_at_each_s
     cluster = dns_logs("[ERROR] plugin/own: no pool")
     facts = cluster.node("w1").addons
     runs = tuple(replace(facts.words[0], lines=(line,)) for line in facts.words[0].lines[::-1])
-    assert complaints_of(cluster, "kube-system/coredns")
-    assert not complaints_of(changed(cluster, "w1", "addons", words=runs), "kube-system/coredns")
+    assert errors_of(cluster, "kube-system/coredns")
+    assert not errors_of(changed(cluster, "w1", "addons", words=runs), "kube-system/coredns")
 
 
 @pytest.mark.parametrize(("message", "when"), [("no pool", {"times": 1}), ("no pool", {"silent_for": 600}), (CALL, {})])
 def test_a_single_an_old_or_a_relayed_error_explains_no_readiness(message, when):
     cluster = logs(settled(), message, **when, **NOT_READY)
-    assert complaint_behind(outcome(cluster)[0]["apiserver.not_ready@m1"], cluster) is None
+    assert error_behind(outcome(cluster)[0]["apiserver.not_ready@m1"], cluster) is None
 
 
 def test_a_failing_readiness_check_names_the_kms_plugin():
@@ -202,7 +202,7 @@ def scheduler_refuses(certificate_age):
 
 @pytest.mark.parametrize(("certificate_age", "is_current"), [(8, False), (60, True), (-9000, True)])
 def test_a_refusal_of_the_certificate_before_this_one_is_over(certificate_age, is_current):
-    assert bool(complaints_of(scheduler_refuses(certificate_age), "kube-scheduler")) == is_current
+    assert bool(errors_of(scheduler_refuses(certificate_age), "kube-scheduler")) == is_current
 
 
 def test_a_controller_that_refuses_its_api_server_has_a_cause_on_its_own_node():

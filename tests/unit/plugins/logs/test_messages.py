@@ -6,7 +6,7 @@ import json
 from datetime import datetime, timezone
 
 import pytest
-from builders.probe_functions import probe_section, second_look
+from builders.probe_functions import follow_up_script, probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.logs import messages
 
@@ -31,7 +31,7 @@ FORMS = {
 def read(shell, tmp_path, lines, form="cri", source="unit kubelet"):
     log = tmp_path / "log"
     log.write_text("".join(f"{FORMS[form](second, line)}\n" for second, text in lines for line in text.split("\n")))
-    script = f"{second_look(tmp_path)}\nkr_x() {{ kr_messages yes '' <{log}; }}\nkr_out '{source}' kr_x"
+    script = f"{follow_up_script(tmp_path)}\nkr_x() {{ kr_messages yes '' <{log}; }}\nkr_out '{source}' kr_x"
     return messages.parse(probe_section(shell, script)).logged
 
 

@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.logs.m
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import no_cause
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.node_ranges import NodeNames
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.evidence_archive import archive_path
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Refusal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Refusal
 
 HEALTHY = captured("current", "healthy")
 NOW = int(HEALTHY.now.timestamp())
@@ -35,12 +35,12 @@ def logging(**hosts):
     return replace(HEALTHY, nodes=tuple(nodes))
 
 
-def judgement(*findings):
-    return Judgement(findings, (), (), ())
+def diagnosis(*findings):
+    return Diagnosis(findings, (), (), ())
 
 
 def texts(symptom, **hosts):
-    return [line.text for line in inquiry.inquiry(judgement(symptom), logging(**hosts)).clues.new_lines]
+    return [line.text for line in inquiry.inquiry(diagnosis(symptom), logging(**hosts)).clues.new_lines]
 
 
 @pytest.mark.parametrize(
@@ -121,7 +121,7 @@ def test_an_error_that_may_pass_is_not_called_the_cause_while_the_cluster_starts
 
 
 def title_of(cluster, *symptoms):
-    return no_cause.described(inquiry.inquiry(judgement(*symptoms), cluster), NodeNames(["m1", "w1"]), "").title
+    return no_cause.described(inquiry.inquiry(diagnosis(*symptoms), cluster), NodeNames(["m1", "w1"]), "").title
 
 
 def test_the_cause_of_one_symptom_is_not_taken_for_that_of_another():
@@ -139,7 +139,7 @@ def test_the_fatal_last_words_of_a_failing_pod_are_a_cause_although_no_check_quo
 
 def test_no_master_is_a_healthy_peer_for_a_failure_of_the_whole_cluster():
     denied = said("kube-scheduler", "the lease was denied")
-    (line,) = inquiry.inquiry(judgement(STALE), logging(m1=[denied], m2=[denied], m3=[denied])).clues.new_lines
+    (line,) = inquiry.inquiry(diagnosis(STALE), logging(m1=[denied], m2=[denied], m3=[denied])).clues.new_lines
     assert (line.hosts, line.count) == (("m1", "m2", "m3"), 27)
 
 
@@ -164,20 +164,20 @@ def test_an_application_gets_its_own_last_words_and_no_other_pod_s(monkeypatch):
     last = said("shop/web-1", "no database", 100, 100, count=1, level="other", is_last=True, container="web")
     lines = [said("kubelet", 'Probe failed for "shop/web-1"'), said("kubelet", 'no image for "a/b"'), last]
     assert texts(down, w1=lines) == ["no database", 'Probe failed for "shop/web-1"']
-    assert inquiry.logs_to_read(judgement(down), HEALTHY) == {"w1": {"shop/web-1"}, "m1": set()}
+    assert inquiry.logs_to_read(diagnosis(down), HEALTHY) == {"w1": {"shop/web-1"}, "m1": set()}
 
 
 def test_no_log_is_read_without_a_symptom_or_while_a_repair_is_offered():
     offer = Refusal("config_revert", "w1", (STUCK.code,), "this would change a file", "config.revert")
-    assert inquiry.logs_to_read(judgement(), HEALTHY) == {}
-    assert inquiry.logs_to_read(replace(judgement(STUCK), refusals=(offer,)), HEALTHY) == {}
+    assert inquiry.logs_to_read(diagnosis(), HEALTHY) == {}
+    assert inquiry.logs_to_read(replace(diagnosis(STUCK), refusals=(offer,)), HEALTHY) == {}
     tried = replace(HEALTHY, attempts={("config_revert", "w1"): "failed"})
-    assert "w1" in inquiry.logs_to_read(replace(judgement(STUCK), refusals=(offer,)), tried)
+    assert "w1" in inquiry.logs_to_read(replace(diagnosis(STUCK), refusals=(offer,)), tried)
 
 
 def test_a_log_that_was_not_read_is_not_taken_for_a_silent_one():
     nodes = (replace(node, messages=Messages(unread="no answer")) for node in HEALTHY.nodes)
-    clues = inquiry.inquiry(judgement(STUCK), replace(HEALTHY, nodes=tuple(nodes))).clues
+    clues = inquiry.inquiry(diagnosis(STUCK), replace(HEALTHY, nodes=tuple(nodes))).clues
     assert "the logs of w1 could not be read: no answer" in clues.untried
 
 
@@ -189,7 +189,7 @@ def test_the_screen_never_grows_and_keeps_the_end_of_an_error_and_the_archive(co
         said("kubelet", long),
         *(said("containerd", f"error {'x' * number}", level="info") for number in range(50)),
     ]
-    found = inquiry.inquiry(judgement(STUCK), logging(w1=lines))
+    found = inquiry.inquiry(diagnosis(STUCK), logging(w1=lines))
     clues = replace(found.clues, failing=parts, ruled_out=parts, differences=parts, untried=(long,) * 9)
     known = no_cause.described(replace(found, clues=clues), NodeNames(["w1"]), "/srv/evidence-1.tar.gz")
     __, *screen = (line.text for line in no_cause.as_screen(known, columns))
@@ -201,7 +201,7 @@ def test_the_screen_never_grows_and_keeps_the_end_of_an_error_and_the_archive(co
 
 def test_all_reports_have_the_lines_as_text(tmp_path):
     cluster = logging(w1=[said("kubelet", "first <b>line\x1b[2J\nsecond line")])
-    report = Report(judgement(STUCK), cluster, "diagnosis", evidence="/srv/e.tar.gz")
+    report = Report(diagnosis(STUCK), cluster, "diagnosis", evidence="/srv/e.tar.gz")
     report.save(tmp_path)
     data = json.loads((tmp_path / "report.json").read_text())
     assert (data["schema"], data["no_cause"]["symptoms"], data["no_cause"]["evidence"]) == (

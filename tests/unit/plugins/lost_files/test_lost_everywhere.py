@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 import yaml
 from builders.captured import captured, changed
-from builders.probe_functions import probe_section, second_look
+from builders.probe_functions import follow_up_script, probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.history_read import _awaits_config_map
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.edits.failure import failure_of
@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet_state import Checkpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.guards.kubelet_gate import put_off
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
 
 HEALTHY = captured("current", "healthy")
@@ -52,15 +52,15 @@ def without_config(record):
 
 
 def steps(cluster, kind):
-    return {step.host: step for step in judged(replace(cluster, allow=ALLOWED)).steps if step.kind == kind}
+    return {step.host: step for step in diagnosed(replace(cluster, allow=ALLOWED)).steps if step.kind == kind}
 
 
 def refusals(cluster, kind):
-    return {refusal.host: refusal for refusal in judged(cluster).refusals if refusal.kind == kind}
+    return {refusal.host: refusal for refusal in diagnosed(cluster).refusals if refusal.kind == kind}
 
 
 def assert_asks(cluster, kind, hosts=("m1", "w1")):
-    assert [step for step in judged(cluster).steps if step.kind == kind] == []
+    assert [step for step in diagnosed(cluster).steps if step.kind == kind] == []
     assert {host: no.consent for host, no in refusals(cluster, kind).items()} == dict.fromkeys(hosts, "config.recreate")
 
 
@@ -92,7 +92,7 @@ def test_without_a_record_only_the_control_plane_gets_defaults_and_both_nodes_a_
     assert step.host == "m1"
     for name in ("clusterDNS", "clusterDomain", "staticPodPath"):
         assert settings[name] == real[name]
-    assert put_off.put_off_hosts(judged(replace(cluster, allow=ALLOWED))) == {"m1", "w1"}
+    assert put_off.put_off_hosts(diagnosed(replace(cluster, allow=ALLOWED))) == {"m1", "w1"}
 
 
 def test_provisional_defaults_keep_the_cgroups_of_the_running_pods():
@@ -107,7 +107,7 @@ def test_provisional_defaults_are_replaced_in_the_same_run_and_never_copied():
     cluster = changed(cluster, "w1", "kubelet", config=FileFact(CONFIG.path, "missing"), config_kind_ok=False)
     attempts = {("kubelet_config", "m1"): "done", ("kubelet_start", "m1"): "done"}
     cluster = replace(with_record(cluster, RECORD, is_from_api=True), allow=ALLOWED, attempts=attempts)
-    turn = put_off.second_turn(judged(cluster), cluster, {"m1", "w1"})
+    turn = put_off.second_turn(diagnosed(cluster), cluster, {"m1", "w1"})
     assert [f"{step.kind}@{step.host}" for step in turn] == [
         *("kubelet_config@m1", "kubelet_config@w1"),
         *("kubelet_start@m1", "kubelet_start@w1"),
@@ -130,7 +130,7 @@ def test_the_answer_of_an_api_server_is_known_as_such(shell, tmp_path):
     record = version(200, 123)
     (tmp_path / "answer").write_bytes(record[record.index(b"k8s\0") :].rstrip(b"\0") + b"\n@code=200\n")
     script = f"kr_as() {{ cat {tmp_path}/answer; }}\nkr_stored_in_api ConfigMap configmaps/kubelet-config"
-    stored = mirror_pods.parse(probe_section(shell, second_look(tmp_path) + script), "m1")
+    stored = mirror_pods.parse(probe_section(shell, follow_up_script(tmp_path) + script), "m1")
     assert stored.is_from_api
     assert yaml.safe_load(stored.kubelet_config)["maxPods"] == 123
 
@@ -230,7 +230,7 @@ def test_a_network_plugin_writes_its_configuration_again(program, repair):
     cluster = with_needs(HEALTHY, **lost, programs=(("/opt/cni/bin", (program,)),))
     message = "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady"
     nodes = tuple(replace(node, ready="False", message=message) for node in cluster.node("m1").controllers.nodes)
-    findings = judged(changed(cluster, "m1", "controllers", nodes=nodes)).findings
+    findings = diagnosed(changed(cluster, "m1", "controllers", nodes=nodes)).findings
     assert {finding.repair for finding in findings if finding.code == "kubelet.network_config_missing"} == {repair}
 
 
@@ -260,7 +260,7 @@ def test_the_newest_revision_counts_and_no_secret_leaves_the_node(shell, tmp_pat
     (tmp_path / "data/member/snap").mkdir(parents=True)
     secret = b"/registry/secrets/shop/database k8s\0 hunter2"
     (tmp_path / "data/member/snap/db").write_bytes(b"".join([*versions, secret]))
-    script = second_look(tmp_path).replace("/var/lib/etcd", f"{tmp_path}/none")
+    script = follow_up_script(tmp_path).replace("/var/lib/etcd", f"{tmp_path}/none")
     section = probe_section(shell, f"{script}KR_SET_NODE=m1 ETCD_TEXT=--data-dir={tmp_path}/data\nkr_stored_in_etcd")
     stored = mirror_pods.parse(section, "m1")
     assert (yaml.safe_load(stored.kubelet_config) or {}).get("maxPods") == pods

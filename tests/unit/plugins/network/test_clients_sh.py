@@ -6,7 +6,7 @@ import socket
 import threading
 
 import pytest
-from builders.probe_functions import probe_section, second_look
+from builders.probe_functions import follow_up_script, probe_section
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.balancers import backends_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.clients import PodResolver, parse
@@ -19,7 +19,9 @@ def put(root, files):
 
 
 def read(shell, root, script):
-    section = probe_section(shell, f"{second_look(root / 'home')}KR_SUMMED=\n{script}\nkr_config_stamps", root=root)
+    section = probe_section(
+        shell, f"{follow_up_script(root / 'home')}KR_SUMMED=\n{script}\nkr_config_stamps", root=root
+    )
     assert "hunter2" not in repr(section)
     return parse(section)
 
@@ -62,6 +64,6 @@ def test_a_trial_tells_a_closed_port_from_a_proxy_that_hangs_up(shell, tmp_path)
         closed.bind(("127.0.0.1", 0))
         threading.Thread(target=lambda own: own.accept()[0].close(), args=[proxy], daemon=True).start()
         to = f"/dev/null https://127.0.0.1:{closed.getsockname()[1]}/"
-        script = f"kr_trial direct.0 {to}; kr_trial proxied.0 {to} me:hunter2@127.0.0.1:{proxy.getsockname()[1]}"
+        script = f"kr_attempt direct.0 {to}; kr_attempt proxied.0 {to} me:hunter2@127.0.0.1:{proxy.getsockname()[1]}"
         facts = read(shell, tmp_path, script)
     assert (facts.direct[0].result, facts.proxied[0].result) == ("refused", "closed")

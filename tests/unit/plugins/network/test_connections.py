@@ -8,9 +8,9 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import ETCD_HELD, HELD, SILENT
 from builders.firewalls import opened
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import (
     ControllersFacts,
@@ -58,11 +58,11 @@ def silent(subject: Cluster, *hosts: str) -> Cluster:
 
 
 def found(subject: Cluster, code: str) -> list[Finding]:
-    return [f for f in judge(subject)[0] if f.code == code]
+    return [f for f in diagnose(subject)[0] if f.code == code]
 
 
 def state(subject: Cluster, code: str, host: str) -> tuple[str, str]:
-    return next((o.state, o.why) for o in judge(subject)[1] if (o.code, o.host) == (code, host))
+    return next((o.state, o.why) for o in diagnose(subject)[1] if (o.code, o.host) == (code, host))
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from datetime import datetime, timezone
 from typing import Any
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_kubelet
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
@@ -61,17 +61,19 @@ def _way(way: str) -> Endpoint | None:
 )
 def test_the_line_of_the_others_is_added(others: tuple[str, ...], reason: str) -> None:
     subject = cluster(LOST, *others)
-    findings = tuple(f for f in judge(subject, ("kubelet",))[0] if f.code == "kubelet.endpoint_unresolved")
+    findings = tuple(f for f in diagnose(subject, ("kubelet",))[0] if f.code == "kubelet.endpoint_unresolved")
     assert [f.host for f in findings] == [f"m{i}" for i, way in enumerate((LOST, *others), 1) if way == LOST]
     steps, refusals = plan(subject.allowing(frozenset({"repair.apply=hosts_entry"})), findings[:1])
     assert [reason in r.reason for r in refusals] == ([True] if reason else [])
     assert [(s.args["name"], s.args["address"]) for s in steps] == ([] if reason else [("api.example", "10.0.0.9")])
     for step in steps:
-        assert not [f for f in judge(predict(subject, [step]))[0] if (f.repair, f.host) == (step.kind, step.host)]
+        assert not [f for f in diagnose(predict(subject, [step]))[0] if (f.repair, f.host) == (step.kind, step.host)]
 
 
 def test_an_address_needs_no_name() -> None:
-    assert "kubelet.endpoint_unresolved" not in {f.code for f in judge(cluster("", "hosts 10.0.0.9"), ("kubelet",))[0]}
+    assert "kubelet.endpoint_unresolved" not in {
+        f.code for f in diagnose(cluster("", "hosts 10.0.0.9"), ("kubelet",))[0]
+    }
 
 
 class Others:
@@ -115,6 +117,6 @@ def test_where_no_other_kubelet_uses_the_name_the_files_of_the_others_are_read(
 
 
 def test_dns_that_does_not_answer_is_an_unknown_result() -> None:
-    (outcome,) = [o for o in judge(cluster("timeout "), ("kubelet",))[1] if o.code == "kubelet.endpoint_unresolved"]
+    (outcome,) = [o for o in diagnose(cluster("timeout "), ("kubelet",))[1] if o.code == "kubelet.endpoint_unresolved"]
     assert outcome.state == "could_not_tell"
     assert "DNS did not answer" in outcome.why

@@ -22,7 +22,7 @@ OPEN = "firewall_allow.sh"
 @pytest.mark.parametrize(("after", "stays"), [(set(), True), ({("w1", 6443)}, True), (BEFORE, False)])
 def test_the_ports_stay_open_only_if_a_connection_is_made(monkeypatch, after, stays):
     work, looked = Work(lambda *call: "@changed\n@done\n"), []
-    work.cluster_known, work.look_again = lambda: None, looked.extend
+    work.cluster_known, work.inspect_again = lambda: None, looked.extend
     monkeypatch.setattr(firewall_allow_apply, "_failing", lambda cluster, host: after if looked else BEFORE)
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
     step = planned("firewall_allow", {**WANTED, "has_ports": True, "caveats": []})

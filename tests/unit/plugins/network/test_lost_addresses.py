@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
@@ -57,7 +57,7 @@ def moved(*networks: Network, allow: str = "", **others: Any) -> Cluster:
 
 def decided(subject: Cluster) -> tuple[Finding, tuple[Step, ...], tuple[Refusal, ...]]:
     """About the address alone."""
-    (finding,) = (each for each in judge(subject)[0] if each.code == CODE)
+    (finding,) = (each for each in diagnose(subject)[0] if each.code == CODE)
     return finding, *plan(subject, (finding,))
 
 
@@ -97,7 +97,7 @@ def test_with_consent_the_old_address_is_added_and_nothing_is_wrong_any_more() -
     assert (step.args["askers"], step.args["members"]) == (["m1", "m2"], [HOSTS["m1"], HOSTS["m2"]])
     after = registry.KINDS[step.kind].after(subject.node("m3"), step.args)
     nodes = tuple(after if n.name == "m3" else n for n in subject.nodes)
-    assert CODE not in {each.code for each in judge(replace(subject, nodes=nodes))[0]}
+    assert CODE not in {each.code for each in diagnose(replace(subject, nodes=nodes))[0]}
 
 
 def test_the_address_of_another_node_is_not_taken() -> None:
@@ -155,7 +155,7 @@ def test_with_the_other_consent_the_node_is_moved_also_into_another_network() ->
     assert {row[0]: row[8] for row in rows} == dict.fromkeys(("apiserver", "etcd-server", "etcd-peer"), f"IP:{NEW}")
     assert {"/etc/kubernetes/scheduler.conf", "/etc/kubernetes/kubelet.conf"} < set(step.args["files"])
     after = registry.KINDS[step.kind].after(subject.node("m3"), step.args)
-    assert judge(replace(subject, nodes=tuple(after if n.name == "m3" else n for n in subject.nodes)))[0] == ()
+    assert diagnose(replace(subject, nodes=tuple(after if n.name == "m3" else n for n in subject.nodes)))[0] == ()
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_a_node_is_only_moved_if_there_can_be_a_quorum_with_it() -> None:
 
 def test_no_member_is_replaced_at_an_address_that_its_node_does_not_have() -> None:
     subject = with_etcd(moved(allow=MOVE), "m3", **EMPTY)
-    steps, refusals = plan(subject, judge(subject)[0])
+    steps, refusals = plan(subject, diagnose(subject)[0])
     assert [step.kind for step in steps] == ["etcd_hold"]
     assert {each.kind for each in refusals} == {"address_move", "etcd_member_replace"}
 
@@ -209,7 +209,7 @@ def predicted(subject: Cluster) -> list[str]:
     for phase in PHASES:
         steps = [
             s
-            for s in plan(subject, judge(subject)[0])[0]
+            for s in plan(subject, diagnose(subject)[0])[0]
             if s.phase == phase and s.kind.startswith(("address", "addon"))
         ]
         subject = predict(subject, steps)
@@ -232,7 +232,7 @@ def test_an_address_that_was_replaced_in_the_settings_alone_is_known_by_the_cert
     finding, steps, (refusal,) = decided(half_changed())
     assert finding.summary == "m1 has moved from 10.77.1.111 to 10.77.1.11, and the move is unfinished"
     assert (steps, refusal.consent) == ((), "host.address_move=m1:10.77.1.11")
-    assert "etcd.member_stale_entry" not in {each.code for each in judge(half_changed())[0]}
+    assert "etcd.member_stale_entry" not in {each.code for each in diagnose(half_changed())[0]}
     assert predicted(half_changed(refusal.consent)) == [
         *("address_move@m1", "address_follow@w1", "address_members@m1", "addon_follow@m1")
     ]
@@ -240,12 +240,12 @@ def test_an_address_that_was_replaced_in_the_settings_alone_is_known_by_the_cert
 
 def test_an_address_that_a_member_advertises_behind_nat_has_not_changed() -> None:
     subject = with_etcd(half_changed(), "m1", peer_urls=("https://10.77.1.111:2380",))
-    assert CODE not in {each.code for each in judge(subject)[0]}
+    assert CODE not in {each.code for each in diagnose(subject)[0]}
 
 
 def test_no_other_node_is_changed_before_the_move_has_begun() -> None:
     subject = half_changed("host.addresses_move")
-    assert [step.id for step in plan(subject, judge(subject)[0])[0] if "follow" in step.kind] == []
+    assert [step.id for step in plan(subject, diagnose(subject)[0])[0] if "follow" in step.kind] == []
 
 
 @pytest.mark.parametrize("listed", [NEW, "10.77.1.77"], ids=["its address", "one that it has lost, too"])
@@ -254,7 +254,7 @@ def test_a_move_that_was_interrupted_is_finished_and_its_entry_is_not_stale(list
     assert facts is not None
     members = tuple(replace(m, peer_urls=(f"https://{listed}:2380",)) if m.name == "m3" else m for m in facts.members)
     subject = with_etcd(moved(allow=CODE), "m1 m2", members=members)
-    assert "etcd.member_stale_entry" not in {each.code for each in judge(subject)[0]}
+    assert "etcd.member_stale_entry" not in {each.code for each in diagnose(subject)[0]}
     _, steps, (refusal,) = decided(subject)
     assert (steps, refusal.consent) == ((), MOVE)
     (step,) = decided(replace(subject, allow=frozenset({CODE, MOVE})))[1]
@@ -271,7 +271,7 @@ def test_the_plan_says_that_a_consent_also_replaces_the_pods_of_applications() -
     def title(more: str) -> str:
         subject = half_changed(f"host.address_move=m1:10.77.1.11 {more}")
         for phase in PHASES:
-            steps = [s for s in plan(subject, judge(subject)[0])[0] if s.phase == phase]
+            steps = [s for s in plan(subject, diagnose(subject)[0])[0] if s.phase == phase]
             if found := [s.title for s in steps if s.kind == "addon_follow"]:
                 return found[0]
             subject = predict(subject, [s for s in steps if s.kind.startswith("address")])

@@ -3,12 +3,15 @@
 from dataclasses import replace
 
 import pytest
-from builders.probe_functions import probe_section, second_look, tool
+from builders.probe_functions import follow_up_script, probe_section, tool
 from builders.recorded_kernels import broken
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import to_ask
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.paths.paths import paths
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.clients import ClientFacts, Trial
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.clients import (
+    ClientFacts,
+    RequestAttempt,
+)
 
 WITHOUT_BGP = ("routes", "10.244.0.0/24 via 10.77.2.11 dev eth0", "blackhole 10.244.1.192/26 proto bird")
 
@@ -29,10 +32,9 @@ def test_a_session_is_only_tried_by_a_node_with_calico_that_lacks_it(shell, tmp_
     if has_calico:
         (tmp_path / "run/calico").mkdir(parents=True)
     rows = "".join(f"kr_follow '0 from calico-node - - tcp 10.0.0.1 {port} -'\n" for port in (179, 5473))
-    script = second_look(tmp_path / "home").replace("/run/calico", f"{tmp_path}/run/calico")
-    script += (
-        f"KR_TRIALS='' KR_FAR=' {far}'\n{rows}printf %s \"$KR_TRIALS\" | while read -r _ _ _ p; do kr_val port $p; done"
-    )
+    script = follow_up_script(tmp_path / "home").replace("/run/calico", f"{tmp_path}/run/calico")
+    script += f"KR_ATTEMPTS='' KR_FAR=' {far}'\n{rows}"
+    script += 'printf %s "$KR_ATTEMPTS" | while read -r _ _ _ p; do kr_val port $p; done'
     assert list(probe_section(shell, script, tool(tmp_path / "bin", "ip", f"printf %s '{route}'")).all("port")) == tried
 
 
@@ -44,10 +46,12 @@ def test_a_port_that_no_rule_closes_is_named_if_its_listener_does_not_answer(res
     asked = to_ask(cluster)
 
     def with_trials(node):
-        trials = {
-            at: Trial(result) for at, each in enumerate(asked[node.name]) if (each.host, each.port) == ("w1", 179)
+        attempts = {
+            at: RequestAttempt(result)
+            for at, each in enumerate(asked[node.name])
+            if (each.host, each.port) == ("w1", 179)
         }
-        clients = ClientFacts(ports=ports, direct=trials)
+        clients = ClientFacts(ports=ports, direct=attempts)
         return replace(node, traces=replace(node.traces, asked=asked[node.name], clients=clients))
 
     (path,) = paths(replace(cluster, nodes=tuple(with_trials(each) if each.traces else each for each in cluster.nodes)))

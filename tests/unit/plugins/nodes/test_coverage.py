@@ -12,7 +12,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.contro
     NodeObject,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import verdict
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
 
 WHOLE = captured("current", "healthy")
@@ -51,10 +51,10 @@ def unseen(name: str) -> Cluster:
     ],
 )
 def test_what_the_verdict_says(subject: Cluster, seen: str) -> None:
-    assert seen in verdict(judged(subject), subject)
+    assert seen in verdict(diagnosed(subject), subject)
 
 
 def test_a_node_outside_the_inventory_that_is_not_ready_is_a_finding() -> None:
-    assert judged(MASTERS).findings == ()
-    (finding,) = judged(with_objects(WHOLE, NodeObject("w2", "Unknown"))).findings
+    assert diagnosed(MASTERS).findings == ()
+    (finding,) = diagnosed(with_objects(WHOLE, NodeObject("w2", "Unknown"))).findings
     assert (finding.id, finding.severity, finding.summary[-4:]) == ("node.unlisted_not_ready@m1", "warning", ": w2")

@@ -11,7 +11,7 @@ import pytest
 import yaml
 from builders.captured import captured
 from builders.controller_nodes import API, BOTH, NOW, cluster, controllers, leases
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_pki
 from builders.sealed import sealed_answer
 
@@ -40,7 +40,7 @@ def decided(
     known = cluster(m1=each, m2=each)
     first = replace(known.nodes[0], silent={there.name: SilentNode()} if there else None)  # freed by now
     subject: Cluster = replace(known, nodes=(first, *known.nodes[1:], away), allow=frozenset(allow))
-    findings = tuple(f for f in judge(subject, ("controllers",))[0] if f.code in ("node.gone", "host.unreachable"))
+    findings = tuple(f for f in diagnose(subject, ("controllers",))[0] if f.code in ("node.gone", "host.unreachable"))
     return (findings, *plan(subject, findings))
 
 
@@ -146,7 +146,7 @@ def using(*servers: str, login: str = "10.77.1.13", allow: str = HOST) -> tuple[
     first = replace(first, apiserver=replace(first.apiserver, etcd_servers=urls, manifest=manifest))
     away = Node("m3", ("masters",), reachable=False, login=login)
     subject = replace(subject, nodes=(first, subject.node("m2"), away), allow=frozenset({allow}))
-    return plan(subject, tuple(each for each in judge(subject)[0] if each.code == "apiserver.etcd_server_gone"))
+    return plan(subject, tuple(each for each in diagnose(subject)[0] if each.code == "apiserver.etcd_server_gone"))
 
 
 @pytest.mark.parametrize("servers", ["127.0.0.1 10.77.1.13", "m3 127.0.0.1", "m3 127.0.0.1 10.77.1.13"])

@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.peer_files import plan_kubeconfig
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files.put_back_apply import apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster
 
 
@@ -32,7 +32,7 @@ def deleted(*allow, edit=("", ""), backup=None):
         observe(name, groups, text, LAYERS, at, at) for name, groups, at, text in answers("..", "directory-deleted")
     )
     m1 = replace(m1, kubelet=replace(m1.kubelet, version="v1.31.14")) if backup else m1
-    return judged(Cluster((replace(m1, history=history), w1), w1.seen_at, frozenset(allow), backup=backup))
+    return diagnosed(Cluster((replace(m1, history=history), w1), w1.seen_at, frozenset(allow), backup=backup))
 
 
 def test_one_root_cause_one_question_and_no_step():
@@ -143,7 +143,9 @@ def with_directory(name):
     node = cluster.node("m1")
     certs = tuple(replace(each, state="not_a_file") if each.name == name else each for each in node.pki.certs)
     pod = StaticPod("/etc/kubernetes/manifests/kube-vip.yaml", pod="kube-system/kube-vip", mounts=(path,))
-    return judged(changed(changed(cluster, "m1", "pki", certs=certs), "m1", "kubelet", pods=(*node.kubelet.pods, pod)))
+    return diagnosed(
+        changed(changed(cluster, "m1", "pki", certs=certs), "m1", "kubelet", pods=(*node.kubelet.pods, pod))
+    )
 
 
 def test_a_directory_named_super_admin_conf_gets_no_key():

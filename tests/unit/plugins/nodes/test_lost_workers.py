@@ -9,11 +9,11 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.controller_nodes import BOTH, cluster, controllers, found, leases
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, facts_of
@@ -84,4 +84,4 @@ def test_pods_are_only_stranded_on_a_machine_that_cannot_be_repaired() -> None:
 def test_a_kubelet_that_does_not_fit(change: dict[str, Any], codes: list[str]) -> None:
     healthy = captured("current", "healthy")
     worker = replace(healthy.node("w1"), kubelet=replace(facts_of(healthy.node("w1"), KubeletFacts), **change))
-    assert [f.code for f in judge(replace(healthy, nodes=(*healthy.masters, worker)))[0]] == codes
+    assert [f.code for f in diagnose(replace(healthy, nodes=(*healthy.masters, worker)))[0]] == codes

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_controllers, parsed_etcd, parsed_kubelet, parsed_pki
 from builders.plans import tried
 from builders.sh_files import sh_file
@@ -93,7 +93,7 @@ def cluster(*nodes: Node, output: ControllersFacts | None = None) -> Cluster:
 
 
 def found(given: Cluster) -> dict[tuple[str, str], Finding]:
-    findings, _ = judge(given, ("kubelet", "controllers"))
+    findings, _ = diagnose(given, ("kubelet", "controllers"))
     return {(f.code, f.host): f for f in findings if f.code in ("kubelet.node_name_taken", "node.missing")}
 
 
@@ -135,7 +135,7 @@ def test_one_machine_under_two_names_is_no_clone(machine: str, code: str) -> Non
     unhealthy = replace(seen.kubelet, config_kind_ok=False)
     other = replace(m1, name="old", groups=("workers",), host=replace(seen.host, machine=machine), kubelet=unhealthy)
     given = replace(healthy, nodes=(m1, *healthy.nodes[1:], other))
-    findings = judge(given, ("host", "kubelet"))[0]
+    findings = diagnose(given, ("host", "kubelet"))[0]
     assert [f.id for f in findings if "name" in f.code] == [f"{code}@old"]
     steps, refusals = plan(given, findings)
     assert steps == ()
@@ -254,7 +254,7 @@ UNREAD = ({"addresses": ()}, {"addresses_cut": True})
 
 
 def outcomes(given: Cluster) -> dict[tuple[str, str], str]:
-    return {(o.code, o.host): o.state for o in judge(given, ("kubelet", "controllers"))[1]}
+    return {(o.code, o.host): o.state for o in diagnose(given, ("kubelet", "controllers"))[1]}
 
 
 def test_an_address_is_a_nodes_or_not_or_it_is_unknown() -> None:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_apiserver, parsed_controllers, parsed_etcd
 from builders.plans import tried
 
@@ -75,7 +75,7 @@ def with_node(cluster: Cluster, node: Node) -> Cluster:
 def test_a_node_that_was_reset_is_named_as_that_and_nothing_is_built_on_it(profile: str, name: str) -> None:
     healthy = captured(profile, "healthy")
     cluster = with_node(healthy, reset(healthy.node(name)))
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert [(f.code, f.host) for f in findings if not f.cause] == [("kubelet.node_reset", name)]
     assert {"kubelet.config_missing", "kubelet.kubeconfig_missing"} <= {f.code for f in findings}
     steps, refusals = plan(cluster, findings)
@@ -98,7 +98,7 @@ def test_a_node_that_lost_only_files_was_not_reset(left: dict[str, Any]) -> None
     healthy = captured("current", "healthy")
     node = reset(healthy.node("w1"))
     node = replace(node, kubelet=replace(kubelet_of(node), **left))
-    assert "kubelet.node_reset" not in {f.code for f in judge(with_node(healthy, node), ("kubelet",))[0]}
+    assert "kubelet.node_reset" not in {f.code for f in diagnose(with_node(healthy, node), ("kubelet",))[0]}
 
 
 def test_no_file_is_written_for_a_kubelet_that_could_not_start_with_it() -> None:
@@ -115,7 +115,7 @@ def test_no_file_is_written_for_a_kubelet_that_could_not_start_with_it() -> None
         healthy.node("w1"), config_kind_ok=False, kubeconfig_problem="empty", client=GONE, ca_public=(), **lost
     )
     cluster = with_node(healthy, node)
-    steps, refusals = plan(cluster, judge(cluster, ("kubelet",))[0])
+    steps, refusals = plan(cluster, diagnose(cluster, ("kubelet",))[0])
     assert steps == ()
     assert {r.kind for r in refusals} == {"kubelet_config", "kubelet_kubeconfig", "kubelet_credential", "kubelet_start"}
     assert all("so a new certificate could not be verified" in r.reason for r in refusals)

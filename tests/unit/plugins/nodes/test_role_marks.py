@@ -11,7 +11,7 @@ from builders.pods import probed, recorded
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.scheduling.scheduling import Placement, Taint
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import late_steps
 
 NEW, OLD = "node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"
@@ -34,7 +34,7 @@ def bare(roles="<none>", is_by_kubeadm=False, peers=(NEW, OLD)):
 
 
 def marks(cluster):
-    (step,) = (each for each in judged(cluster).steps if each.kind == "node_mark")
+    (step,) = (each for each in diagnosed(cluster).steps if each.kind == "node_mark")
     assert (step.host, step.args["mark"]) == ("m2", "m2")
     return set(step.args["labels"]), set(step.args["taints"]), step.args["omitted"]
 
@@ -56,25 +56,25 @@ def test_the_marks_are_those_of_its_version(version, labels, taints):
 def test_a_taint_that_the_other_masters_lack_is_only_named():
     why = f"the taint {NEW}:NoSchedule is not set, because other masters lack it"
     assert marks(bare(peers=())) == ({NEW}, set(), why)
-    assert why in judged(bare(peers=())).findings[0].evidence
+    assert why in diagnosed(bare(peers=())).findings[0].evidence
 
 
 @pytest.mark.parametrize(
     "cluster", [bare(roles="control-plane"), bare(roles="master"), bare(is_by_kubeadm=True), bare(is_by_kubeadm=None)]
 )
 def test_what_an_operator_has_removed_stays_removed(cluster):
-    assert judged(cluster).findings == ()
+    assert diagnosed(cluster).findings == ()
 
 
 def test_a_master_of_another_installer_needs_no_label():
     manifest = bare().node("m2").apiserver.manifest
     content = manifest.content.replace("kubeadm.kubernetes.io/", "example.test/")
-    assert judged(changed(bare(), "m2", "apiserver", manifest=replace(manifest, content=content))).findings == ()
+    assert diagnosed(changed(bare(), "m2", "apiserver", manifest=replace(manifest, content=content))).findings == ()
 
 
 def test_a_node_that_registers_after_the_last_phase_is_marked_at_the_end():
     cluster = replace(bare(), attempts={("kubelet_start", "m2"): "done"})
-    assert [step.kind for step in late_steps(judged(cluster), cluster)] == ["node_mark"]
+    assert [step.kind for step in late_steps(diagnosed(cluster), cluster)] == ["node_mark"]
 
 
 def test_a_preview_shows_the_marks_after_the_start_that_registers_the_node():
@@ -82,9 +82,9 @@ def test_a_preview_shows_the_marks_after_the_start_that_registers_the_node():
     for master in cluster.masters:
         nodes = tuple(each for each in master.controllers.nodes if each.name != "m2")
         cluster = changed(cluster, master.name, "controllers", nodes=nodes)
-    assert [step.kind for step in judged(cluster).steps] == ["node_register"]
+    assert [step.kind for step in diagnosed(cluster).steps] == ["node_register"]
     started = replace(cluster, predicted=frozenset({("kubelet_start", "m2")}))
-    assert [step.kind for step in judged(started).steps] == ["node_mark"]
+    assert [step.kind for step in diagnosed(started).steps] == ["node_mark"]
 
 
 @pytest.mark.needs("curl")

@@ -6,7 +6,10 @@ import pytest
 from builders.recorded_kernels import broken, first
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.kernel_hops import world_of
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import by_hand, mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import (
+    by_hand,
+    repair_paths,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
 
@@ -23,9 +26,9 @@ def held(device):
     return "addresses", "", f"1: {device}    inet {API}/32 scope global {device}\n"
 
 
-def mending(*edits, endpoints=(API,)):
+def path_repair(*edits, endpoints=(API,)):
     world = replace(world_of(broken(*edits)), endpoints=endpoints)
-    return mend(world, [Connection("w1", "kubelet", "apiserver", API, 6443)])
+    return repair_paths(world, [Connection("w1", "kubelet", "apiserver", API, 6443)])
 
 
 @pytest.mark.parametrize(
@@ -39,26 +42,26 @@ def mending(*edits, endpoints=(API,)):
     ],
 )
 def test_what_keeps_one_node_from_the_balancer_is_mended(edits, command):
-    found = mending(*edits)
+    found = path_repair(*edits)
     assert not found.left
-    assert [by_hand(lost)[: len(command)] for lost in found.mended] == [command]
+    assert [by_hand(lost)[: len(command)] for lost in found.corrected] == [command]
 
 
 def test_an_address_that_a_daemon_may_manage_is_only_named():
-    (lost,) = mending(held("eth0")).left
+    (lost,) = path_repair(held("eth0")).left
     assert (lost.changes, "keepalived" in lost.command) == ((), True)
 
 
 @pytest.mark.parametrize("edit", [nat("10.77.2.11"), ("routes", "", f"{API} via 10.77.2.1 dev eth0\n")])
 def test_a_way_that_may_lead_to_an_api_server_is_not_blamed(edit):
-    found = mending(edit)
-    assert (found.mended, found.left) == ((), ())
+    found = path_repair(edit)
+    assert (found.corrected, found.left) == ((), ())
 
 
 @pytest.mark.parametrize("edits", [[nat("10.77.2.99")], [held("lo")]])
 def test_nothing_is_blamed_unless_another_node_reaches_the_balancer(edits):
-    found = mending(*edits, endpoints=())
-    assert (found.mended, found.left) == ((), ())
+    found = path_repair(*edits, endpoints=())
+    assert (found.corrected, found.left) == ((), ())
 
 
 @pytest.mark.parametrize(("port", "is_lost"), [(6443, True), (2379, False)])

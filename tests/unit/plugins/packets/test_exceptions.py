@@ -9,10 +9,13 @@ from builders.captured import captured, changed
 from builders.firewalls import opened, opening
 from builders.recorded_kernels import BLACKHOLE, FIXTURES, broken, first, planned
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import by_hand, mend
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.needs import Need
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.openings import (
-    judge_openings,
+    evaluate_openings,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import (
+    by_hand,
+    repair_paths,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.trip import World
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import Unreached
@@ -35,14 +38,16 @@ def dumps(host, *lines, **texts):
     return replace(found, texts={**found.texts, "nft.iptables": saved, **texts})
 
 
-def mended(*lines, connection=TO_POD, **texts):
+def corrected(*lines, connection=TO_POD, **texts):
     kernels = {"m1": read_kernel(dumps("m1")), "w1": read_kernel(dumps("w1", *lines, **texts))}
     pods = {TO_POD.source: "w1", TO_POD.address: "m1"}
-    return mend(World(kernels, {M1: "m1", W1: "w1"}, pods, (PODS,), ("10.96.0.0/12",), (), ("6443",)), [connection])
+    return repair_paths(
+        World(kernels, {M1: "m1", W1: "w1"}, pods, (PODS,), ("10.96.0.0/12",), (), ("6443",)), [connection]
+    )
 
 
-def exceptions(mending):
-    lines = (line for lost in mending.mended for each in lost.changes for line in each.now)
+def exceptions(path_repair):
+    lines = (line for lost in path_repair.corrected for each in lost.changes for line in each.now)
     return [line.partition(": ")[2].partition(" -m comment")[0] for line in lines if "kuberevive -j" in line]
 
 
@@ -83,7 +88,7 @@ def test_without_a_cluster_cidr_the_subnets_of_the_nodes_count():
 
 
 def test_an_exception_that_the_rule_could_never_meet_is_left_out():
-    assert exceptions(mended(f"-A FORWARD -s {PODS} -p tcp -m tcp --dport 80 -j DROP")) == [
+    assert exceptions(corrected(f"-A FORWARD -s {PODS} -p tcp -m tcp --dport 80 -j DROP")) == [
         f"-s {PODS} -d {PODS}",
         f"-s {PODS} -d {M1},{W1} -m conntrack --ctstate established,related",
     ]
@@ -100,7 +105,7 @@ def test_an_exception_that_the_rule_could_never_meet_is_left_out():
     ],
 )
 def test_a_rule_is_only_deleted_if_it_stops_nothing_else_and_has_no_comment(rule, connection, is_deleted):
-    (lost,) = mended(rule, connection=connection).mended
+    (lost,) = corrected(rule, connection=connection).corrected
     assert lost.stays != is_deleted
 
 
@@ -115,32 +120,32 @@ def test_a_rule_is_only_deleted_if_it_stops_nothing_else_and_has_no_comment(rule
     ],
 )
 def test_a_rule_that_is_marked_as_deliberate_is_only_named(lines):
-    mending = mended(*lines)
-    assert (mending.mended, "marked as deliberate" in mending.left[0].says) == ((), True)
-    assert "-j RETURN" in by_hand(mending.left[0])
+    path_repair = corrected(*lines)
+    assert (path_repair.corrected, "marked as deliberate" in path_repair.left[0].says) == ((), True)
+    assert "-j RETURN" in by_hand(path_repair.left[0])
 
 
 @pytest.mark.parametrize("rule", ["-j DROP", f"-s {PODS} -d {PODS} -j DROP"])
 def test_the_preview_of_a_rollback_names_the_rule_that_returns(rule):
-    (lost,) = mended(f"-A FORWARD {rule}").mended
+    (lost,) = corrected(f"-A FORWARD {rule}").corrected
     said = describe_changes(Undo(kernel=("1 " + "\x1f".join(lost.changes[0].undo),)))
     assert said == [f"unless the node has booted, put this rule back into the chain FORWARD of iptables: {rule}"]
 
 
 def test_a_comment_on_another_rule_marks_nothing():
-    assert mended(":X -", "-A FORWARD -m comment --comment SEC-4711 -j X", "-A FORWARD -j DROP").mended
+    assert corrected(":X -", "-A FORWARD -m comment --comment SEC-4711 -j X", "-A FORWARD -j DROP").corrected
 
 
 def test_the_rules_of_crowdsec_are_left_to_it():
-    mending = mended(":CROWDSEC_CHAIN -", "-A FORWARD -j CROWDSEC_CHAIN", "-A CROWDSEC_CHAIN -j DROP")
-    assert (mending.mended, by_hand(mending.left[0])) == ((), "cscli decisions list --ip 10.244.1.4")
+    path_repair = corrected(":CROWDSEC_CHAIN -", "-A FORWARD -j CROWDSEC_CHAIN", "-A CROWDSEC_CHAIN -j DROP")
+    assert (path_repair.corrected, by_hand(path_repair.left[0])) == ((), "cscli decisions list --ip 10.244.1.4")
 
 
 def test_a_network_policy_behind_the_rule_still_decides():
     lines = (":cali-x -", "-A FORWARD -j DROP", "-A FORWARD -j cali-x")
-    assert mended(*lines).mended
-    denied = mended(*lines, "-A cali-x -j DROP")
-    assert (denied.mended, "policy" in denied.left[0].owner) == ((), True)
+    assert corrected(*lines).corrected
+    denied = corrected(*lines, "-A cali-x -j DROP")
+    assert (denied.corrected, "policy" in denied.left[0].owner) == ((), True)
 
 
 def test_a_verdict_map_gets_no_exception_because_it_is_several_rules():
@@ -152,13 +157,13 @@ def test_a_verdict_map_gets_no_exception_because_it_is_several_rules():
         {"rule": {**place, "chain": "c", "handle": 2, "expr": [vmap]}},
     ]
     text = "table inet f {\n\t\ttcp dport vmap { 22 : drop, 80 : drop } # handle 2\n}"
-    mending = mended(nft_json=json.dumps({"nftables": objects}), nft_text=text)
-    assert (mending.mended, "vmap" in mending.left[0].culprit) == ((), True)
+    path_repair = corrected(nft_json=json.dumps({"nftables": objects}), nft_text=text)
+    assert (path_repair.corrected, "vmap" in path_repair.left[0].culprit) == ((), True)
 
 
 def test_the_payload_in_a_neighbour_of_a_deleted_rule_stays_out_of_the_undo():
     knock = '-A FORWARD -p udp -m string --string "open hunter2" --algo bm -j ACCEPT'
-    (lost,) = mended(knock, f"-A FORWARD -s {PODS} -d {PODS} -j DROP").mended
+    (lost,) = corrected(knock, f"-A FORWARD -s {PODS} -d {PODS} -j DROP").corrected
     assert lost.changes[0].undo[4] == "1:-p udp -m string "
     assert "hunter2" not in str(lost.changes)
 
@@ -167,12 +172,12 @@ def test_with_ipvs_pods_get_all_services_and_no_port_of_the_node():
     own = dumps("w1").texts["addresses"] + "\n9: kube-ipvs0    inet 10.96.0.1/32 scope global kube-ipvs0"
     saved = dumps("w1", ":INPUT DROP").texts["nft.iptables"].replace("-A PREROUTING", "-A UNUSED")
     connection = replace(TO_POD, server="service", address="10.96.0.1", port=443, to_host="")
-    mending = mended(connection=connection, addresses=own, **{"nft.iptables": saved})
-    assert exceptions(mending) == [f"-s {PODS} -d 10.96.0.0/12"]
+    path_repair = corrected(connection=connection, addresses=own, **{"nft.iptables": saved})
+    assert exceptions(path_repair) == [f"-s {PODS} -d 10.96.0.0/12"]
 
 
 def test_the_advice_does_not_overrule_the_operators_own_rule():
-    (lost,) = mended(":ufw-user-forward -", "-A FORWARD -j ufw-user-forward", "-A ufw-user-forward -j DROP").left
+    (lost,) = corrected(":ufw-user-forward -", "-A FORWARD -j ufw-user-forward", "-A ufw-user-forward -j DROP").left
     assert lost.command.endswith("ufw status numbered")
 
 
@@ -194,15 +199,15 @@ BLAMED = "-A INPUT -p tcp -m multiport --dports 2379,10250 -j REJECT"
     ],
 )
 def test_open_ports_leaves_closed_what_another_rule_closes_on_purpose(lines, closed):
-    judged = judge_openings(read_kernel(dumps("w1", *lines)), WANTED, [Need("input", 4, M1, "", "tcp", "10250")])
-    assert [(each.source, int(each.port)) for each in WANTED if each not in judged.opened] == closed
-    assert len(judged.kept) == bool(closed)
+    diagnosed = evaluate_openings(read_kernel(dumps("w1", *lines)), WANTED, [Need("input", 4, M1, "", "tcp", "10250")])
+    assert [(each.source, int(each.port)) for each in WANTED if each not in diagnosed.opened] == closed
+    assert len(diagnosed.kept) == bool(closed)
 
 
 def test_open_ports_lists_every_rule_that_it_may_skip():
     lines = (BLAMED, "-A INPUT -m set --match-set unread src -j DROP", "-A INPUT -p udp -j DROP", ":INPUT DROP")
-    judged = judge_openings(read_kernel(dumps("w1", *lines)), WANTED, WANTED[:1])
-    assert {each.removeprefix("iptables -t filter ") for each in judged.skipped} == {*lines[:2], "-P INPUT DROP"}
+    diagnosed = evaluate_openings(read_kernel(dumps("w1", *lines)), WANTED, WANTED[:1])
+    assert {each.removeprefix("iptables -t filter ") for each in diagnosed.skipped} == {*lines[:2], "-P INPUT DROP"}
 
 
 def with_closed_kubelet(*lines, failed=()):

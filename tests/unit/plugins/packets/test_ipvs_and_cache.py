@@ -1,10 +1,10 @@
-"""Follow a pod's question through NodeLocal DNS and IPVS, with the rules that were recorded on such a lab node."""
+"""Follow a pod's request through NodeLocal DNS and IPVS, with the rules that were recorded on such a lab node."""
 
 import re
 from dataclasses import replace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.recorded_kernels import FIXTURES, TO_API, broken, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import edits_for
@@ -77,7 +77,7 @@ def hops(cluster):
 
 
 def dns_fault(cluster):
-    return next((each for each in judge(cluster)[0] if each.code == "addon.dns_broken"), None)
+    return next((each for each in diagnose(cluster)[0] if each.code == "addon.dns_broken"), None)
 
 
 @pytest.mark.parametrize(("question", "backend"), [(TO_API, "6443 of 10.77.2.11"), (TO_CACHE, "53 of 10.244.0.")])

@@ -4,14 +4,17 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.diagnosed import diagnose
 from builders.firewalls import opened
-from builders.judged import judge
 from builders.recorded_kernels import FIXTURES
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.failed import failed_connections
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.needs import caveats, needs_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.connections import Unreached
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.packets.packets import parse
@@ -21,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 
 M1, W1, PODS = "10.77.0.11", "10.77.0.21", "10.244.0.0/16"
 FIREWALL, PORTS, PATH = "network.open_firewall", "network.open_ports", "network.open_path"
-TO_POD = Question("pod_to_pod", "w1", "shop/web", 7, "10.244.1.6", "10.244.0.4", 80, "tcp", "timeout", "m1")
+TO_POD = PodRequest("pod_to_pod", "w1", "shop/web", 7, "10.244.1.6", "10.244.0.4", 80, "tcp", "timeout", "m1")
 IPVS = ("links", "\n2: ", "\n9: kube-ipvs0: <NOARP> mtu 1500 qdisc noop state DOWN\n2: ")
 
 
@@ -34,7 +37,7 @@ def firewalled(manager, *edits, networks=(PODS,)):
     cluster = changed(
         cluster, "m1", "controllers", kubelets=(W1,), kubelets_unreached=(Unreached(W1, 10250, "timeout"),)
     )
-    cluster = replace(cluster, asked={"w1": Asked((TO_POD,))})
+    cluster = replace(cluster, asked={"w1": RequestResults((TO_POD,))})
     dumps = parse(read_probe((FIXTURES / f"w1-{manager}.txt").read_text()).sections["packets"])
     for name, old, new in edits:
         assert old in dumps.texts[name]
@@ -48,7 +51,7 @@ def planned(cluster, *allow):
     cluster = replace(cluster, allow=frozenset(allow))
     return (
         [each for each in some if each.kind.startswith(("firewall", "packet"))]
-        for some in plan(cluster, judge(cluster)[0])
+        for some in plan(cluster, diagnose(cluster)[0])
     )
 
 

@@ -5,8 +5,8 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
+from builders.diagnosed import diagnose
 from builders.firewalls import opened, opening
-from builders.judged import judge
 from builders.recorded_kernels import BLACKHOLE, TO_API, TO_POD, broken, first, planned
 from builders.sh_files import sh_text
 from builders.work import Work
@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packe
     kernel_hops,
     world_of,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.mending import mend
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.path_repair import repair_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.packets.walk import walk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Connection
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
@@ -31,7 +31,7 @@ CILIUM = (
 
 
 def roots(cluster):
-    return {each.id: each for each in judge(cluster)[0] if each.severity == "critical" and not each.cause}
+    return {each.id: each for each in diagnose(cluster)[0] if each.severity == "critical" and not each.cause}
 
 
 def hops(cluster):
@@ -154,15 +154,15 @@ def test_a_bridge_gets_the_mtu_of_its_pods_back():
     narrow = replace(own, links={**own.links, "cni0": replace(own.links["cni0"], mtu=1450)})
     world = replace(world, kernels={**world.kernels, "w1": replace(world.kernels["w1"], own=narrow)})
     large = Connection("m1", "pod", "pod", "10.244.1.4", 9, "udp", to_host="w1", source="10.244.0.4", size=1451)
-    (lost,) = mend(world, [large]).mended
+    (lost,) = repair_paths(world, [large]).corrected
     assert [" ".join(change.do) for change in lost.changes] == ["ip link set dev cni0 mtu 1500"]
 
 
-@pytest.mark.parametrize(("login", "is_mended"), [("10.77.2.1", True), ("10.77.2.11", False)])
-def test_the_route_of_the_ssh_session_stays(login, is_mended):
+@pytest.mark.parametrize(("login", "is_corrected"), [("10.77.2.1", True), ("10.77.2.11", False)])
+def test_the_route_of_the_ssh_session_stays(login, is_corrected):
     world = world_of(broken(("routes", "", "10.77.2.11 via 10.77.2.99 dev eth0\n"), login=login))
-    mending = mend(world, [Connection("w1", "kubelet", "apiserver", "10.77.2.11", 6443)])
-    assert (bool(mending.mended), not mending.left) == (is_mended, is_mended)
+    path_repair = repair_paths(world, [Connection("w1", "kubelet", "apiserver", "10.77.2.11", 6443)])
+    assert (bool(path_repair.corrected), not path_repair.left) == (is_corrected, is_corrected)
 
 
 def test_flushed_service_rules_replace_only_this_nodes_kube_proxy():

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.recorded_kernels import TO_POD, broken
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
@@ -25,7 +25,7 @@ def asking(address=CACHE, holders=("m1",), workload="nodelocaldns", cluster_dns=
         workloads = (*(master.controllers.workloads or ()), Workload("DaemonSet", workload, 3, 3))
         cluster = changed(cluster, master.name, "controllers", workloads=workloads)
     cluster = changed(cluster, "w1", "kubelet", cluster_dns=(cluster_dns or address,))
-    return [each.id for each in judge(cluster)[0] if each.severity == "critical" and not each.cause]
+    return [each.id for each in diagnose(cluster)[0] if each.severity == "critical" and not each.cause]
 
 
 @pytest.mark.parametrize(

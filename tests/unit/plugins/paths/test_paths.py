@@ -16,14 +16,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.netwo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.network.proxies import proxy_variable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.paths.paths import paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.clients import (
     Balancer,
     ClientFacts,
     PodResolver,
+    RequestAttempt,
     Resolved,
-    Trial,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.network.traces import Traces
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
@@ -31,7 +34,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.connections import plain_paths
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 HEALTHY = captured("current", "healthy")
 APIS = [f"{each.apiserver.address}:6443" for each in HEALTHY.masters]
@@ -61,18 +64,20 @@ def followed(cluster, **facts):
 
 def behind_proxy(*files, through="refused", direct="answers", cluster=None):
     variables = {"kubelet": {"HTTPS_PROXY": "http://blanked@p:1"}}
-    own = ClientFacts({"kubelet": files}, variables, direct={0: Trial(direct)}, proxied={0: Trial(through)})
+    own = ClientFacts(
+        {"kubelet": files}, variables, direct={0: RequestAttempt(direct)}, proxied={0: RequestAttempt(through)}
+    )
     return followed(cluster or silent("10.9.9.9"), w1=own, m1=ClientFacts(environments={"kubelet": {}}))
 
 
 def behind_balancer(program, text, result="closed", started=200):
     balancer = Balancer(program, program, "", started, (file("other", text),))
-    own = ClientFacts(environments={"kubelet": {}}, balancers=(balancer,), direct={0: Trial(result)})
+    own = ClientFacts(environments={"kubelet": {}}, balancers=(balancer,), direct={0: RequestAttempt(result)})
     return followed(silent("127.0.0.1"), w1=own)
 
 
 def roots(cluster):
-    return [each.id for each in judged(cluster).findings if not each.cause]
+    return [each.id for each in diagnosed(cluster).findings if not each.cause]
 
 
 def broken(cluster):
@@ -124,7 +129,7 @@ def test_the_server_is_added_to_no_proxy_in_each_form(form, before, added, after
 
 def test_a_proxy_is_the_cause_with_its_line_a_peer_and_a_diff():
     cluster = behind_proxy(file("unit", GLOBAL))
-    result = judged(cluster)
+    result = diagnosed(cluster)
     assert roots(cluster) == ["network.proxy_in_the_way@w1"]
     assert "HTTPS_PROXY in line 2 of /etc/x" in result.findings[0].summary
     assert "on m1, where it works, kubelet has no proxy" in result.findings[0].evidence
@@ -141,7 +146,7 @@ def test_a_proxy_is_the_cause_with_its_line_a_peer_and_a_diff():
     ],
 )
 def test_a_kubelet_with_a_fresh_lease_is_followed_if_it_cannot_authorize_a_request(log, through, root):
-    cluster = replace(HEALTHY, asked={"w1": Asked(log=log)})
+    cluster = replace(HEALTHY, asked={"w1": RequestResults(log=log)})
     assert roots(behind_proxy(file("unit", GLOBAL), through=through, cluster=cluster)) == [root]
 
 
@@ -156,7 +161,7 @@ def test_the_direct_way_is_not_judged_behind_a_proxy_that_works():
 
 def test_a_proxy_without_a_file_gets_the_command():
     cluster = behind_proxy()
-    finding = judged(cluster).findings[0]
+    finding = diagnosed(cluster).findings[0]
     assert finding.repair == ""
     assert advice_for(finding, cluster).command.startswith("systemctl unset-environment HTTPS_PROXY && ")
 
@@ -169,7 +174,7 @@ def test_unread_is_never_a_pass():
 @pytest.mark.parametrize("helps", [True, False])
 def test_a_change_keeps_the_password_and_stays_only_if_the_kubelet_reports(monkeypatch, helps):
     cluster, texts = behind_proxy(file("unit", GLOBAL)), [GLOBAL]
-    (step,) = judged(replace(cluster, allow=frozenset(["config.connection"]))).steps
+    (step,) = diagnosed(replace(cluster, allow=frozenset(["config.connection"]))).steps
     monkeypatch.setattr(Work, "cluster_now", lambda work: HEALTHY if helps else cluster)
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
 
@@ -207,7 +212,7 @@ def test_a_balancer_gets_the_api_servers_and_keeps_the_rest(program, text, line)
 
 def test_a_wrong_line_of_hosts_gets_the_address_of_the_peer():
     hosts = {"hosts": (file("other", "127.0.0.1 localhost\n10.9.9.9 api other\n"),)}
-    own = ClientFacts(hosts, names={"api": Resolved("hosts", "10.9.9.9")}, direct={0: Trial("silent")})
+    own = ClientFacts(hosts, names={"api": Resolved("hosts", "10.9.9.9")}, direct={0: RequestAttempt("silent")})
     peer = ClientFacts(names={"api": Resolved("dns", "10.9.9.1")})
     cluster = followed(silent("api", endpoint=Endpoint("api", "hosts", "10.9.9.9")), w1=own, m1=peer)
     assert roots(cluster) == ["network.hosts_line_wrong@w1"]
@@ -217,13 +222,13 @@ def test_a_wrong_line_of_hosts_gets_the_address_of_the_peer():
 def asking(text, *questions, form="yaml", by=("shop/a", "shop/c")):
     name = "kubernetes.default.svc.cluster.local"
     asked = [
-        Question("dns", "w1", pod, 7, "10.244.1.2", at, 53, "udp", outcome, name=name, resolver=whose)
+        PodRequest("dns", "w1", pod, 7, "10.244.1.2", at, 53, "udp", outcome, name=name, resolver=whose)
         for at, outcome, whose in questions
         for pod in by
     ]
     services = replace(HEALTHY.services, dns=("10.96.0.10",))
     pods = (PodResolver("shop/a", "10.9.9.53", "cluster.local"), PodResolver("shop/b", "10.96.0.10", "cluster.local"))
-    cluster = replace(HEALTHY, asked={"w1": Asked(tuple(asked))}, services=services)
+    cluster = replace(HEALTHY, asked={"w1": RequestResults(tuple(asked))}, services=services)
     return followed(cluster, w1=ClientFacts({"pod": (file(form, text),)}, pods=pods))
 
 
@@ -259,9 +264,9 @@ def test_the_kubelet_is_not_blamed_if_dns_itself_is_down():
 def test_only_the_pods_with_the_old_address_are_replaced(by, severity):
     questions = ("10.9.9.53", "timeout", "own"), ("10.96.0.10", "answered", "new")
     cluster = asking("clusterDNS: [10.96.0.10]\n", *questions, by=by)
-    assert judged(cluster).findings[0].severity == severity
-    assert judged(cluster).steps == ()
-    (step,) = judged(replace(cluster, allow=frozenset(["network.pod_resolver_outdated"]))).steps
+    assert diagnosed(cluster).findings[0].severity == severity
+    assert diagnosed(cluster).steps == ()
+    (step,) = diagnosed(replace(cluster, allow=frozenset(["network.pod_resolver_outdated"]))).steps
     assert step.args["replaces"] == {"what": "named", "node": "w1", "names": ["shop/a"]}
 
 
@@ -285,7 +290,7 @@ def test_the_report_has_the_path_and_the_page_draws_it():
     cluster = behind_proxy(replace(file("unit", GLOBAL), path="/etc/<b>"))
     (path,) = json.loads(json.dumps(plain_paths(cluster)))
     assert [hop["kind"] for hop in path["hops"] if hop["state"] == "passes"] == ["network", "listener", "TLS"]
-    page = page_of(judged(cluster), cluster, run_id="run")
+    page = page_of(diagnosed(cluster), cluster, run_id="run")
     column = page.connections.targets.index("API server")
     assert [cells[column] for cells in page.connections.reach.values()] == [True, True, True, False]
     assert '<li class="fails first"><span><strong>environment' in as_html(page)

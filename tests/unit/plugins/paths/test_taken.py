@@ -6,7 +6,7 @@ import json
 
 import pytest
 from builders.captured import changed
-from builders.complaining import outcome, settled, with_node
+from builders.logging_errors import outcome, settled, with_node
 from builders.small_steps import AT_ONCE, Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.suspects import SERVICES, list_paths

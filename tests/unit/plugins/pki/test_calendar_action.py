@@ -13,7 +13,7 @@ from builders.replayed import of_today
 
 from ansible_collections.kuberevive.cluster.plugins.action.expiry_calendar import ActionModule
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.calendar.calendar import calendar
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of, judge_and_plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import cluster_of, diagnose_and_plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
@@ -26,8 +26,8 @@ def store(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> RunStore:
     made = RunStore(tmp_path / "spool")
     for answer in of_today("power-loss"):
         made.put_node(answer.node())
-    judgement, _ = judge_and_plan(made, GROUPS, {}, check_mode=True)
-    for step in judgement.steps:
+    diagnosis, _ = diagnose_and_plan(made, GROUPS, {}, check_mode=True)
+    for step in diagnosis.steps:
         made.add_effect(step)
     monkeypatch.setattr(RunStore, "of_this_run", classmethod(lambda cls: made))
     return made

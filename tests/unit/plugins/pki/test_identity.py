@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.identities import CREATED, Origin, decided, repaired, with_cert, with_pki
-from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_etcd
 from builders.pki_master import CAS, NOW, PKI, Authority
 from builders.plans import tried
@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pk
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.visits import order
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS, Refuse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Step, facts_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Node, Step, facts_of
 
 LATER = CREATED + 9000
 OURS, OTHER = Origin("a"), Origin("b", LATER)
@@ -320,8 +320,8 @@ def test_a_ca_is_not_renewed_if_a_certificate_names_its_serial_number() -> None:
 def test_workers_are_only_visited_where_they_can_need_something() -> None:
     """The phase etcd takes one host at a time."""
     cluster = Cluster(tuple(ending("m1", "m2", "w1")), NOW, frozenset({"pki.ca_renew_same_key"}))
-    findings, outcomes = judge(cluster, ("pki",))
-    visits = order(Judgement(findings, *plan(cluster, findings), (), outcomes), workers={"w1"})
+    findings, outcomes = diagnose(cluster, ("pki",))
+    visits = order(Diagnosis(findings, *plan(cluster, findings), (), outcomes), workers={"w1"})
     assert [phase for phase, hosts in visits.items() if "w1" in hosts] == ["pki_trust", "kubelet", "controllers"]
     assert visits["etcd"] == ["m1", "m2"]
 

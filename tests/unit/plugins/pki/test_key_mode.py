@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import OpenKey, PkiFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
@@ -36,12 +36,12 @@ def with_key(*keys: OpenKey) -> Cluster:
 )
 def test_who_needs_a_key_goes_on_reading_it(key: OpenKey, mode: str) -> None:
     cluster = with_key(key)
-    (finding,) = judge(cluster)[0]
+    (finding,) = diagnose(cluster)[0]
     assert (finding.id, finding.severity) == ("pki.key_readable@m1", "warning")
     (step,), refused = plan(cluster, (finding,))
     assert (step.kind, step.args["rows"], refused) == ("key_mode", [f"{key.mode}|{mode}|{KEY}"], ())
     assert f"{KEY} to {mode}" in step.title
-    assert judge(predict(cluster, [step]))[0] == ()
+    assert diagnose(predict(cluster, [step]))[0] == ()
 
 
 @pytest.mark.parametrize(
@@ -59,9 +59,9 @@ def test_who_needs_a_key_goes_on_reading_it(key: OpenKey, mode: str) -> None:
 )
 def test_a_key_that_somebody_would_lose_stays_as_it_is(key: OpenKey, why: str) -> None:
     cluster = with_key(key)
-    steps, (refusal,) = plan(cluster, judge(cluster)[0])
+    steps, (refusal,) = plan(cluster, diagnose(cluster)[0])
     assert steps == ()
     assert why in refusal.reason
-    (step,), _ = plan(both := with_key(key, OpenKey(CA, "644", "0", "0")), judge(both)[0])
+    (step,), _ = plan(both := with_key(key, OpenKey(CA, "644", "0", "0")), diagnose(both)[0])
     assert step.args["rows"] == [f"644|600|{CA}"]
     assert why in step.title

@@ -8,8 +8,8 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured
+from builders.diagnosed import diagnose
 from builders.identities import CREATED, Origin, with_cert, with_pki
-from builders.judged import judge
 from builders.pki_master import NOW, PKI
 from builders.work import Work, planned
 from cryptography import x509
@@ -47,7 +47,7 @@ def cluster_of(*nodes, allow="", found=None):
 
 
 def planned_for(cluster):
-    steps, refusals = plan(cluster, judge(cluster, ("pki",))[0])
+    steps, refusals = plan(cluster, diagnose(cluster, ("pki",))[0])
     return {step.id: step for step in steps}, {f"{each.kind}@{each.host}": each for each in refusals}
 
 
@@ -73,7 +73,7 @@ def test_an_expired_ca_is_renewed_without_an_api_server_and_only_with_consent():
 
 def test_a_replaced_ca_is_the_one_cause_and_without_a_copy_only_new_keys_are_offered():
     cluster = cluster_of(made_anew(), W1)
-    (cause,) = (each for each in judge(cluster, ("pki",))[0] if not each.cause)
+    (cause,) = (each for each in diagnose(cluster, ("pki",))[0] if not each.cause)
     assert (cause.id, "was replaced on m1" in cause.summary) == ("pki.ca_differs@m1", True)
     steps, refused = planned_for(cluster)
     assert (steps, refused["keys_restore@m1"].consent) == ({}, "pki.new_keys")

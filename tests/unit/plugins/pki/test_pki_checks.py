@@ -7,7 +7,7 @@ import datetime as dt
 from dataclasses import replace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_etcd, parsed_kubelet, parsed_pki
 from builders.pki_master import CAS, CONF, CONFS, NOW, PAIRS, PKI, USER, Authority, Master, after, decide
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -195,20 +195,20 @@ def test_a_copy_of_another_clusters_admin_is_left_alone(master: Master) -> None:
 
 def test_an_old_served_certificate_settles_first_and_then_restarts(master: Master) -> None:
     master.served_other, master.mtime = True, int(NOW.timestamp()) - 20
-    findings, _ = judge(Cluster((master.node(),), NOW), ["pki"])
+    findings, _ = diagnose(Cluster((master.node(),), NOW), ["pki"])
     assert [(f.code, f.settling, f.repair) for f in findings] == [("pki.served_cert_stale", True, "")]
-    findings, _ = judge(Cluster((master.node(),), NOW + dt.timedelta(seconds=60)), ["pki"])
+    findings, _ = diagnose(Cluster((master.node(),), NOW + dt.timedelta(seconds=60)), ["pki"])
     assert [(f.settling, f.repair) for f in findings] == [(False, "component_restart")]
 
 
 def test_a_section_that_was_cut_off_is_never_ok(master: Master) -> None:
     node = replace(master.node(), sections={"pki": "timeout"})
-    _, outcomes = judge(Cluster((node,), NOW), ["pki"])
+    _, outcomes = diagnose(Cluster((node,), NOW), ["pki"])
     assert {o.state for o in outcomes} == {"could_not_tell"}
 
 
 def finding_of(node: Node, code: str) -> tuple[str, str]:
-    _, outcomes = judge(Cluster((node,), NOW), ["pki"])
+    _, outcomes = diagnose(Cluster((node,), NOW), ["pki"])
     return next((o.state, o.why) for o in outcomes if o.code == code)
 
 
@@ -232,7 +232,7 @@ def test_a_kubeconfig_that_stayed_on_the_node_is_neither_ok_nor_broken(
     master: Master, path: str, codes: tuple[str, ...]
 ) -> None:
     master.states = {path: "withheld"}
-    findings, _ = judge(Cluster((master.node(),), NOW), ["pki"])
+    findings, _ = diagnose(Cluster((master.node(),), NOW), ["pki"])
     assert findings == ()
     assert {finding_of(master.node(), f"pki.{code}")[0] for code in codes} == {"could_not_tell"}
     assert finding_of(master.node(), "pki.cert_expired")[0] == "ok"

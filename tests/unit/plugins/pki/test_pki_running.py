@@ -7,8 +7,8 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import facts as etcd_facts
-from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_controllers
 from builders.pki_master import CAS, CONF, NOW, PAIRS, PKI, Authority, Master, after, decide
 
@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.contr
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Controller
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepState
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Step
 
@@ -120,7 +120,7 @@ def test_while_another_masters_clock_is_wrong_no_running_master_is_touched(maste
 def test_all_are_renewed_where_the_operator_wants_it(master: Master) -> None:
     node = master.node()
     wanted = Cluster((node,), NOW, renew_all=frozenset(("m1",)))
-    findings, _ = judge(wanted, ["pki"])
+    findings, _ = diagnose(wanted, ["pki"])
     assert {f.code: f.severity for f in findings} == {"pki.renewal_asked": "info"}
     (step,), refused = plan(wanted, findings)
     assert refused == ()

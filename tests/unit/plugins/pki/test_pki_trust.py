@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 from builders.captured import captured
 from builders.captured import changed as with_facts
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import Endpoint, KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pki.pki import PkiFacts
@@ -28,19 +28,19 @@ def changed(name: str, **fields: Any) -> Cluster:
 
 def steps(cluster: Cluster) -> tuple[list[Step], str]:
     """The renewals, and why one was refused."""
-    planned, refused = plan(cluster, judge(cluster)[0])
+    planned, refused = plan(cluster, diagnose(cluster)[0])
     return [s for s in planned if s.kind == "certs_renew"], "; ".join(r.reason for r in refused)
 
 
 def test_a_certificate_of_another_ca_of_the_same_name_is_renewed() -> None:
     for name in ("apiserver", "etcd-server", "front-proxy-client", "apiserver-etcd-client", "admin.conf"):
         cluster = changed(name, signed_by="")
-        assert [f.id for f in judge(cluster)[0] if not f.cause] == ["pki.cert_untrusted@m2"]
+        assert [f.id for f in diagnose(cluster)[0] if not f.cause] == ["pki.cert_untrusted@m2"]
         ((step,), refused) = steps(cluster)
         assert (step.host, step.args["all"], refused) == ("m2", [name], "")
         after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
-        assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
-    assert judge(changed("apiserver", signed_by="", issuer="CN=Company CA"))[0] == ()  # signed by a company
+        assert diagnose(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
+    assert diagnose(changed("apiserver", signed_by="", issuer="CN=Company CA"))[0] == ()  # signed by a company
 
 
 @pytest.mark.parametrize("name", ["apiserver", "etcd-server"])
@@ -92,7 +92,7 @@ def test_a_name_that_clients_use_is_added(cert: str, name: str) -> None:
     whole = healthy.cert(cert)
     assert whole
     cluster = changed(cert, sans=tuple(san for san in whole.sans if san != name))
-    (finding,) = judge(cluster)[0]
+    (finding,) = diagnose(cluster)[0]
     assert (finding.id, finding.severity) == ("pki.names_missing@m2", "warning")
     assert f"{cert} lacks {name.partition(':')[2]}" in finding.summary
     ((step,), refused) = steps(cluster)
@@ -101,7 +101,7 @@ def test_a_name_that_clients_use_is_added(cert: str, name: str) -> None:
     assert (step.args["all"], step.args["names"], step.args["working"]) == ([cert], [], "yes")
     assert step.args["rows"][0].split("|")[8] == name
     after = KINDS["certs_renew"].after(cluster.node("m2"), step.args)
-    assert judge(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
+    assert diagnose(replace(cluster, nodes=tuple(after if n.name == "m2" else n for n in cluster.nodes)))[0] == ()
 
 
 @pytest.mark.parametrize("name", ["DNS:api.lab.internal", "IP:10.96.0.1", "DNS:kubernetes.default.svc"])
@@ -119,7 +119,10 @@ def test_one_peer_with_a_name_of_the_whole_cluster_is_enough(name: str) -> None:
         )
 
     nodes = tuple(without(n) if n.name in ("m2", "m3") else n for n in cluster.nodes)
-    assert [f.id for f in judge(replace(cluster, nodes=nodes))[0]] == ["pki.names_missing@m2", "pki.names_missing@m3"]
+    assert [f.id for f in diagnose(replace(cluster, nodes=nodes))[0]] == [
+        "pki.names_missing@m2",
+        "pki.names_missing@m3",
+    ]
 
 
 def test_a_name_that_no_kubeconfig_uses_may_be_on_its_way_out() -> None:
@@ -132,7 +135,7 @@ def test_a_name_that_no_kubeconfig_uses_may_be_on_its_way_out() -> None:
         return replace(node, pki=replace(facts, certs=tuple(certs)))
 
     nodes = tuple(old(n) if n.name in ("m2", "m3") else n for n in cluster.nodes)
-    assert judge(replace(cluster, nodes=nodes))[0] == ()
+    assert diagnose(replace(cluster, nodes=nodes))[0] == ()
 
 
 def test_a_wildcard_has_the_name_and_another_masters_own_address_is_not_missed() -> None:
@@ -141,7 +144,7 @@ def test_a_wildcard_has_the_name_and_another_masters_own_address_is_not_missed()
     whole = healthy.cert("apiserver")
     assert whole
     sans = tuple(san.replace("api.lab", "*.lab") for san in whole.sans)
-    assert judge(changed("apiserver", sans=sans))[0] == ()
+    assert diagnose(changed("apiserver", sans=sans))[0] == ()
 
 
 def test_an_api_server_that_advertises_another_masters_address_needs_no_certificate_for_it() -> None:
@@ -154,4 +157,4 @@ def test_an_api_server_that_advertises_another_masters_address_needs_no_certific
     first = replace(m1, kubelet=replace(facts_of(m1, KubeletFacts), addresses=(("eth0", address),)))
     elsewhere = replace(m2, apiserver=replace(m2.apiserver, address=address))
     new = {"m1": first, "m2": elsewhere}
-    assert judge(replace(subject, nodes=tuple(new.get(n.name, n) for n in subject.nodes)))[0] == ()
+    assert diagnose(replace(subject, nodes=tuple(new.get(n.name, n) for n in subject.nodes)))[0] == ()

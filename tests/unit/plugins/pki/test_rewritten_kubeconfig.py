@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import cluster_of
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import cluster_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
@@ -45,11 +45,11 @@ def written_again(begins: datetime | None, ends: datetime | None, *, before: tim
 
 
 def severities(cluster: Cluster) -> dict[str, str]:
-    return {f.code: f.severity for f in judge(cluster)[0]}
+    return {f.code: f.severity for f in diagnose(cluster)[0]}
 
 
 def restarts(cluster: Cluster) -> list[str]:
-    return [s.id for s in plan(cluster, judge(cluster)[0])[0]]
+    return [s.id for s in plan(cluster, diagnose(cluster)[0])[0]]
 
 
 NOW = captured("current", "healthy").now

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_kubelet
 from builders.pki_master import CAS, NOW, Authority, Master
 from builders.probe_functions import probe_section
@@ -41,7 +41,7 @@ def test_who_loaded_a_file_before_it_was_renewed(mounts: tuple[str, ...], began:
     start = 0 if began is None else written + began
     pod = StaticPod("/m/kube-vip.yaml", "", "kube-system/kube-vip", mounts, began=start)
     given = replace(node, pki=replace(node.pki, certs=certs), kubelet=parsed_kubelet(pods=(pod,)))
-    findings, _ = judge(Cluster((given,), NOW), ("pki",))
+    findings, _ = diagnose(Cluster((given,), NOW), ("pki",))
     seen = {f.code: (f.severity, f.repair) for f in findings}
     assert seen == ({"pki.loaded_before_renewal": ("warning", "static_pod_restart")} if found_ else {})
 

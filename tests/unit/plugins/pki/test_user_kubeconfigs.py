@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pki_master import CAS, NOW, USER, Authority, Master
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Node, Refusal, Step
 
 ROOT = ("0|0|81a4|root|root", "0|0|41c0|root|root")
@@ -30,7 +30,7 @@ def master() -> Master:
 
 def decide(node: Node, *allow: str) -> tuple[dict[str, str], tuple[Step, ...], tuple[Refusal, ...]]:
     cluster = with_consents(Cluster((node,), NOW), allow)
-    findings, _ = judge(cluster, ["pki"])
+    findings, _ = diagnose(cluster, ["pki"])
     return {f.code: f.repair for f in findings}, *plan(cluster, findings)
 
 
@@ -109,6 +109,6 @@ def test_an_empty_file_is_admin_conf_only_where_it_is_roots_own(
 def test_without_a_ca_it_is_unknown_whose_copy_it_is(master: Master) -> None:
     master.states = {"/etc/kubernetes/pki/ca.crt": "missing"}
     node = master.node()
-    _, outcomes = judge(Cluster((node,), NOW), ["pki"])
+    _, outcomes = diagnose(Cluster((node,), NOW), ["pki"])
     states = {o.code: o.state for o in outcomes}
     assert states["pki.admin_kubeconfig_stale"] == states["pki.user_kubeconfig_stale"] == "could_not_tell"

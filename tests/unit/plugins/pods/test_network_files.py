@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.addons.faults import network_fault
@@ -61,14 +61,14 @@ def test_the_first_file(pods, texts, used, content):
     node, subject = looked(pods, texts, used)
     fault = network_fault(node, subject)
     assert (fault and fault.content) == content
-    roots = [(f.code, f.repair) for f in judge(subject)[0] if not f.cause]
+    roots = [(f.code, f.repair) for f in diagnose(subject)[0] if not f.cause]
     assert (roots == [("network.config_wrong", "network_revert")]) == (content is not None)
 
 
 def test_pods_with_the_wrong_network_are_replaced_only_with_their_own_consent():
     node, subject = looked(UNUSED, [config("other", bridge="br9"), RIGHT])
     subject = changed(subject, node.name, "addons", cni_pods=("kube-system/kuberevive-canary-1", "shop/web-1"))
-    findings = judge(subject)[0]
+    findings = diagnose(subject)[0]
     steps, (no,) = plan(subject, findings)
     assert (steps, no.consent) == ((), "config.revert network.replace_pods")
     for allow, names in ((["config.revert"], None), (no.consent.split(), ["shop/web-1"])):
@@ -90,7 +90,7 @@ def test_a_plugin_is_only_gone_if_the_list_was_read_and_nothing_runs_it():
 def test_programs_in_another_directory_than_that_of_the_runtime():
     pods = without_sandbox('failed to find plugin "calico" in path [/usr/lib/cni]')
     __, subject = looked(pods, [RIGHT], plugins=("calico",), programs=(("/opt/cni/bin", ("calico",)),))
-    first = judge(subject)[0][0]
+    first = diagnose(subject)[0][0]
     assert (first.code, first.repair) == ("kubelet.network_plugin_missing", "")
     assert advice_for(first, subject).command.endswith("ln -s /opt/cni/bin/calico /usr/lib/cni")
 
@@ -98,7 +98,7 @@ def test_programs_in_another_directory_than_that_of_the_runtime():
 @pytest.mark.parametrize(("network", "codes"), [("macvlan-conf", []), ("cbr0", ["kubelet.pods_stuck"])])
 def test_an_additional_network_is_the_pods_own(network, codes):
     subject = with_pods(without_sandbox(f'error adding container to network "{network}": Link not found'))
-    assert [f.code for f in judge(subject)[0]] == codes
+    assert [f.code for f in diagnose(subject)[0]] == codes
 
 
 def test_dead_storage_and_a_dead_balancer():
@@ -106,7 +106,7 @@ def test_dead_storage_and_a_dead_balancer():
     waiting = [WaitingPod(f"n{n}/p", "CrashLoopBackOff", 900, owner) for n, owner in enumerate(owners)]
     said = "driver name driver.longhorn.io not found in the list of registered CSI drivers"
     pod, error = WaitingPod("a/db-0", "ContainerCreating", 900), StartError("a/db-0", "volume", said, 9, 300, 9)
-    found = judge(with_pods(Pods(is_listed=True, waiting=(*waiting, pod), errors=(error,))))[0]
+    found = diagnose(with_pods(Pods(is_listed=True, waiting=(*waiting, pod), errors=(error,))))[0]
     assert [(f.severity, f.about) for f in found] == [
         ("critical", "driver.longhorn.io"),
         *(("warning", name) for name in ("n0/longhorn-csi-plugin", "n1/speaker", "n2/calico-typha")),
@@ -117,7 +117,7 @@ def test_dead_storage_and_a_dead_balancer():
 def test_a_driver_that_has_mounted_a_volume_is_no_typo_of_one_team(status, severity):
     said = "driver name ebs.csi.aws.com not found in the list of registered CSI drivers"
     pod, error = WaitingPod("a/db-0", status, 900), StartError("a/db-0", "volume", said, 9, 300, 9)
-    (found,) = judge(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))[0]
+    (found,) = diagnose(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))[0]
     assert (found.code, found.severity, found.explains) == ("node.storage_driver_missing", severity, ("a/db-0",))
 
 

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
@@ -61,7 +61,7 @@ def podman(name: str) -> PodNeeds:
     ],
 )
 def test_which_repair_it_is(theirs: PodNeeds, own: PodNeeds, repair: str) -> None:
-    (root,) = (f for f in judge(cluster(theirs, own))[0] if not f.cause)
+    (root,) = (f for f in diagnose(cluster(theirs, own))[0] if not f.cause)
     assert (root.host, root.repair, root.consent) == ("w1", repair, "network.delete_pod" * (repair == "network_pod"))
 
 
@@ -77,7 +77,7 @@ def test_which_repair_it_is(theirs: PodNeeds, own: PodNeeds, repair: str) -> Non
 )
 def test_a_pod_that_would_not_be_replaced_is_not_deleted(silent: str, hooks: tuple[Any, ...], why: str) -> None:
     subject = replace(cluster(CALICO, PodNeeds()), allow=frozenset({"network.delete_pod"}))
-    findings = judge(subject)[0]
+    findings = diagnose(subject)[0]
     for master in subject.masters:
         leases = tuple(
             replace(x, renewed=x.renewed - timedelta(hours=1)) if x.name == silent and x.renewed else x
@@ -97,7 +97,7 @@ def test_a_pod_that_would_not_be_replaced_is_not_deleted(silent: str, hooks: tup
 def test_the_new_pod_needs_kube_proxy(ready: int | None, is_refused: bool) -> None:
     subject = replace(cluster(CALICO, PodNeeds()), allow=frozenset({"network.delete_pod"}))
     workloads = () if ready is None else (Workload("DaemonSet", "kube-proxy", ready, 4),)
-    _, refusals = plan(changed(subject, "m1", "controllers", workloads=workloads), judge(subject)[0])
+    _, refusals = plan(changed(subject, "m1", "controllers", workloads=workloads), diagnose(subject)[0])
     assert ["kube-proxy" in r.reason for r in refusals] == [True] * is_refused
 
 
@@ -108,22 +108,22 @@ def test_the_new_pod_needs_kube_proxy(ready: int | None, is_refused: bool) -> No
 def test_it_is_found_before_the_kubelet_has_reported_it(state: str, active_for: int, is_found: bool) -> None:
     """A file that was not understood proves nothing, and a node that stays Ready uses another one."""
     own = PodNeeds(network_config=BRIDGE.network_config * (state in ("empty", "ok")), network_state=state)
-    findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=active_for))
+    findings, _ = diagnose(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=active_for))
     assert [(f.repair, f.settling) for f in findings] == [("network_config", False)] * is_found
 
 
 @pytest.mark.parametrize(("lost_for", "is_found"), [(0, True), (8, True), (900, False), (-3600, False)])
 def test_a_node_is_still_ready_just_after_the_file_was_lost(lost_for: int, is_found: bool) -> None:
     own = PodNeeds(network_config=BRIDGE.network_config, network_state="empty", network_lost_for=lost_for)
-    findings, _ = judge(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=900))
+    findings, _ = diagnose(changed(cluster(BRIDGE, BRIDGE), "w1", "kubelet", needs=own, active_for=900))
     assert [f.code for f in findings] == ["kubelet.network_config_missing"] * is_found
 
 
 def test_check_mode_predicts_that_the_node_becomes_ready() -> None:
     subject = cluster(BRIDGE, PodNeeds())
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     assert "node.not_ready" in {f.code for f in findings}
-    assert judge(predict(subject, plan(subject, findings)[0]))[0] == ()
+    assert diagnose(predict(subject, plan(subject, findings)[0]))[0] == ()
 
 
 @pytest.mark.parametrize(("status", "repair"), [("Running", "network_pod"), ("CrashLoopBackOff", ""), ("Error", "")])
@@ -131,12 +131,12 @@ def test_a_pod_that_keeps_exiting_is_not_deleted_on_a_guess(status, repair):
     pods = without_sandbox(TOKEN)
     plugin = WaitingPod("kube-system/calico-node-x", status, 20, "DaemonSet/calico-node")
     own = replace(CALICO, pods=replace(pods, waiting=(*pods.waiting, plugin)))
-    assert [f.repair for f in judge(cluster(CALICO, own))[0] if f.code == "kubelet.pods_stuck"] == [repair]
+    assert [f.repair for f in diagnose(cluster(CALICO, own))[0] if f.code == "kubelet.pods_stuck"] == [repair]
 
 
 def test_the_plan_says_that_a_consent_lets_it_replace_an_edited_file() -> None:
     subject = cluster(BRIDGE, PodNeeds())
     (without,), (allowed,) = (
-        plan(subject.allowing(frozenset(allow)), judge(subject)[0])[0] for allow in ((), ("config.revert",))
+        plan(subject.allowing(frozenset(allow)), diagnose(subject)[0])[0] for allow in ((), ("config.revert",))
     )
     assert allowed.title == f"{without.title}, even if the file was edited by hand"

@@ -12,8 +12,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.commo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import expected
 
 RUNC = r"exec: \\\"runc\\\": executable file not found in $PATH"
 LINE = (
@@ -36,7 +36,7 @@ def master_without_sandbox(cause, times=1):
 
 def test_a_missing_runc_is_the_first_finding_right_after_a_boot():
     cluster = master_without_sandbox(RUNC)
-    first, down = judged(cluster).critical
+    first, down = diagnosed(cluster).critical
     assert first.summary == "pods cannot start on m1: the container runtime's program runc is missing"
     assert (first.settling, down.cause) == (False, first.id)
     assert "package runc or containerd.io" in advice_for(first, cluster).text
@@ -46,7 +46,7 @@ def test_a_missing_runc_is_the_first_finding_right_after_a_boot():
 def test_an_unknown_error_blames_no_line_of_the_manifest(times):
     cause = "open /etc/kubernetes/pki/ca.crt: no such file or directory"
     cluster = master_without_sandbox(cause, times)
-    (down,) = expected(judged(cluster).critical, cluster)
+    (down,) = expected(diagnosed(cluster).critical, cluster)
     assert (down.summary, down.settling) == (f"kube-apiserver is not started: {cause}", times == 1)
 
 
@@ -60,5 +60,5 @@ def test_a_young_failure_is_not_healthy():
     once = replace(once, errors=(replace(once.errors[0], count=1, first=5),))
     proxy = WaitingPod("kube-system/kube-proxy-a", "CrashLoopBackOff", 20, "DaemonSet/kube-proxy")
     for pods in (once, Pods(is_listed=True, waiting=(proxy,))):
-        (unknown,) = judged(with_pods(pods)).unproven
+        (unknown,) = diagnosed(with_pods(pods)).unproven
         assert unknown.why.startswith("not proven yet: ")

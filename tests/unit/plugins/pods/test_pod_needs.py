@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.pod_needs import donors
@@ -56,13 +56,13 @@ def lacking(host: str, *, units: tuple[Unit, ...] = (), config: str = "", **need
 
 
 def decided(subject: Cluster, code: str) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     assert {f.code for f in findings} == {code}
     return plan(subject, findings)
 
 
 def test_a_healthy_cluster_lacks_nothing() -> None:
-    findings, _ = judge(captured("current", "healthy"))
+    findings, _ = diagnose(captured("current", "healthy"))
     assert findings == ()
 
 
@@ -82,7 +82,7 @@ def test_a_stopped_systemd_resolved_is_started() -> None:
     (step,), refused = decided(subject.allowing(frozenset({"repair.apply=service_start"})), "kubelet.resolver_missing")
     assert (step.kind, step.args["start"], refused) == ("service_start", ["systemd-resolved"], ())
     after = registry.KINDS[step.kind].after(subject.node("w1"), step.args)
-    assert judge(replace(subject, nodes=(*subject.masters, after)))[0] == ()
+    assert diagnose(replace(subject, nodes=(*subject.masters, after)))[0] == ()
 
 
 @pytest.mark.parametrize(
@@ -137,7 +137,7 @@ def test_an_image_that_cannot_be_pulled_is_copied_from_a_node_that_has_it() -> N
 @pytest.mark.parametrize(("container", "is_found"), [("kube-apiserver", False), ("init", True)])
 def test_a_version_that_the_manifest_no_longer_names_is_not_missing(container: str, is_found: bool) -> None:
     line = PULL.replace("v1.36.3", "v1.36.30").replace("kube-apiserver", container, 1)
-    assert [f.code for f in judge(lacking("m2", errors=(line,)))[0]] == ["runtime.image_missing"] * is_found
+    assert [f.code for f in diagnose(lacking("m2", errors=(line,)))[0]] == ["runtime.image_missing"] * is_found
 
 
 def answer(script: str, args: dict[str, Any], host: str) -> str:
@@ -255,7 +255,7 @@ def test_an_address_that_is_gone_is_named_with_all_that_use_it() -> None:
         subject = lacking("m3", listens_at=used)
         node = subject.node("m3")
         node = replace(node, kubelet=replace(facts_of(node, KubeletFacts), addresses=interfaces))
-        findings, _ = judge(replace(subject, nodes=tuple(node if n.name == "m3" else n for n in subject.nodes)))
+        findings, _ = diagnose(replace(subject, nodes=tuple(node if n.name == "m3" else n for n in subject.nodes)))
         assert [f.code for f in findings] == codes
         for finding in findings:
             assert finding.summary.startswith("m3 no longer has the address 10.0.0.9")
@@ -273,7 +273,7 @@ def test_kube_proxys_own_server_is_tried() -> None:
         replace(n, controllers=replace(facts_of(n, ControllersFacts), **dead)) if n.is_master else n
         for n in subject.nodes
     ]
-    findings, _ = judge(replace(subject, nodes=tuple(nodes)))
+    findings, _ = diagnose(replace(subject, nodes=tuple(nodes)))
     assert [(f.code, f.host) for f in findings] == [("addon.proxy_server_unreachable", "m1")]
     assert "edit configmap kube-proxy" in findings[0].evidence[1]
     allowed = replace(subject, nodes=tuple(nodes), allow=frozenset({"addon.proxy_server_unreachable"}))
@@ -288,14 +288,14 @@ def test_kube_proxys_own_server_is_tried() -> None:
 def test_a_range_without_free_addresses_is_found(count: int, subnet: str, found: bool) -> None:
     other = Reserved("/var/lib/cni/networks/podman", 254, "10.244.3.0/24")  # counted against the pods' range
     subject = lacking("w1", network="lab", reserved=(Reserved("/var/lib/cni/networks/lab", count, subnet), other))
-    assert [f.code for f in judge(subject)[0]] == ["kubelet.pod_addresses_exhausted"] * found
+    assert [f.code for f in diagnose(subject)[0]] == ["kubelet.pod_addresses_exhausted"] * found
     if found:
         (step,), _ = decided(subject, "kubelet.pod_addresses_exhausted")
         assert (step.kind, step.args["directories"]) == ("pod_addresses", ["/var/lib/cni/networks/lab"])
 
 
 @pytest.mark.parametrize(
-    ("config", "judged"),
+    ("config", "diagnosed"),
     [
         ("[cni]\n  bin_dir = '/opt/cni/bin'\n  conf_dir = \"/etc/cni/net.d\"\n", True),
         ("[cni]\n  bin_dirs = ['/opt/cni/bin']\n", True),
@@ -306,7 +306,7 @@ def test_a_range_without_free_addresses_is_found(count: int, subnet: str, found:
         ("imports = []\n[cni]\n  bin_dir = ''\n", True),  # as containerd writes its defaults
     ],
 )
-def test_plugins_are_missed_only_where_the_runtime_looks_for_them(config: str, judged: bool) -> None:
+def test_plugins_are_missed_only_where_the_runtime_looks_for_them(config: str, diagnosed: bool) -> None:
     network: dict[str, Any] = {
         "network_config": "/etc/cni/net.d/10-lab.conflist",
         "programs": (("/opt/cni/bin", ("loopback",)),),
@@ -317,8 +317,8 @@ def test_plugins_are_missed_only_where_the_runtime_looks_for_them(config: str, j
     assert node.runtime.config is not None
     file = replace(node.runtime.config, content=config)
     node = replace(node, runtime=replace(node.runtime, config=file))
-    findings, _ = judge(replace(subject, nodes=(*subject.masters, node)))
-    assert [f.code for f in findings] == ["kubelet.network_plugin_missing"] * judged
+    findings, _ = diagnose(replace(subject, nodes=(*subject.masters, node)))
+    assert [f.code for f in findings] == ["kubelet.network_plugin_missing"] * diagnosed
 
 
 def test_a_mirror_pod_is_not_given_as_the_reason() -> None:

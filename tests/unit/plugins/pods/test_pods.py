@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
@@ -24,7 +24,7 @@ PROXY_DOWN = [("node.essential_pod_down", "critical")]
 
 
 def found(subject: Cluster) -> list[tuple[str, str]]:
-    return [(f.code, f.severity) for f in judge(subject)[0]]
+    return [(f.code, f.severity) for f in diagnose(subject)[0]]
 
 
 def failing(step: str, said: str, *owners: str) -> Pods:

@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import Workload
@@ -35,7 +35,7 @@ def with_needs(host: str, **needs: Any) -> Cluster:
     ],
 )
 def test_pods_that_hang_are_reported_with_what_helps(said: str, advice: str) -> None:
-    (finding,) = judge(with_needs("w1", pods=without_sandbox(said)))[0]
+    (finding,) = diagnose(with_needs("w1", pods=without_sandbox(said)))[0]
     assert (finding.id, finding.severity) == ("kubelet.pods_stuck@w1", "critical")
     assert finding.summary == f"pods cannot start on w1: {said}"
     assert advice in finding.evidence[0]
@@ -46,19 +46,19 @@ def test_a_file_system_that_keeps_failing_is_the_cause(ago: int, cause: str) -> 
     subject = with_needs("w1", pods=without_sandbox("mkdir /var/lib/kubelet/pods/a: bad message"))
     disks = subject.node("w1").host.disks
     failing = replace(disks[0], errors=4048, last_error=int(subject.now.timestamp()) - ago)
-    findings, _ = judge(changed(subject, "w1", "host", disks=(failing, *disks[1:])))
+    findings, _ = diagnose(changed(subject, "w1", "host", disks=(failing, *disks[1:])))
     assert [f.cause for f in findings if f.code == "kubelet.pods_stuck"] == [cause]
 
 
 def test_the_error_of_a_pod_is_not_why_the_kubelet_does_not_answer() -> None:
     said = 'E1231 08:00:00 1 pod_workers.go:191] Error syncing pod a ("web_load"), skipping: CreateContainerConfigError'
-    (finding, *_), _ = judge(changed(captured("current", "healthy"), "w1", "kubelet", healthz="", log_tail=(said,)))
+    (finding, *_), _ = diagnose(changed(captured("current", "healthy"), "w1", "kubelet", healthz="", log_tail=(said,)))
     assert (finding.code, finding.summary) == ("kubelet.down", "the kubelet is not healthy")
 
 
 def test_a_missing_pause_image_is_copied_to_a_worker_too() -> None:
     subject = with_needs("w1", pods=without_sandbox('failed to get sandbox image "registry.k8s.io/pause:3.9"'))
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     assert [(f.id, f.cause) for f in findings] == [
         ("runtime.image_missing@w1", ""),
         ("kubelet.pods_stuck@w1", "runtime.image_missing@w1"),
@@ -74,7 +74,7 @@ def test_a_node_that_uses_another_network_than_all_others_is_reported() -> None:
         name = "podman" if node.name == "w1" else "k8s-pod-network"
         moved = replace(node, kubelet=replace(kubelet, needs=replace(kubelet.needs, network=name)))
         subject = replace(subject, nodes=tuple(moved if n.name == node.name else n for n in subject.nodes))
-    (finding,) = judge(subject)[0]
+    (finding,) = diagnose(subject)[0]
     assert finding.id == "kubelet.network_differs@w1"
     assert "join the network podman" in finding.summary
 
@@ -100,7 +100,7 @@ def test_the_image_of_an_essential_pod_is_copied(said: str, owner: str, copied: 
     pod = WaitingPod("kube-system/a-1", "ImagePullBackOff", 400, owner)
     error = StartError(pod.name, "image", f'{said} "r.io/a:1": dial tcp', 5, 300, 5)
     subject = with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,)))
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     assert [f.code for f in findings if not f.cause] == ["runtime.image_missing"] * len(copied)
     assert [step.args["images"] for step in plan(subject, findings)[0]] == copied
 
@@ -122,7 +122,7 @@ def test_the_image_of_the_name_server_is_copied_if_none_is_ready(space, name, re
     for master in subject.masters:
         workloads = (Workload("DaemonSet", "kube-proxy", 4, 4), Workload("Deployment", name, wanted=2, ready=ready))
         subject = changed(subject, master.name, "controllers", workloads=workloads)
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     copies = [step.args["images"] for step in plan(subject, findings)[0] if step.kind == "image_copy"]
     assert copies == [["r.io/dns:1"]] * is_copied
     if is_copied:
@@ -139,7 +139,7 @@ def test_the_image_of_an_optional_addon_is_copied_with_a_warning(name, ready, is
     for master in subject.masters:
         workloads = (Workload("DaemonSet", "kube-proxy", 4, 4), Workload("Deployment", name, wanted=2, ready=ready))
         subject = changed(subject, master.name, "controllers", workloads=workloads)
-    findings, _ = judge(subject)
+    findings, _ = diagnose(subject)
     copies = [step.args["images"] for step in plan(subject, findings)[0] if step.kind == "image_copy"]
     assert copies == ([["r.io/m:1"]] if is_copied else [])
     assert [f.severity for f in findings if f.code == "runtime.image_missing"] == (["warning"] if is_copied else [])
@@ -149,7 +149,7 @@ def test_the_image_of_an_optional_addon_is_copied_with_a_warning(name, ready, is
 def test_a_pull_that_failed_once_is_not_why_a_pod_crashes(count, cause) -> None:
     pod = WaitingPod("kube-system/a-1", "CrashLoopBackOff", 400, "DaemonSet/kube-proxy")
     error = StartError(pod.name, "image", 'failed to pull image "r.io/a:1": dial tcp', count, 60 * count, 60)
-    findings, _ = judge(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))
+    findings, _ = diagnose(with_pods(Pods(is_listed=True, waiting=(pod,), errors=(error,))))
     assert [f.code for f in findings if not f.cause] == [cause]
 
 
@@ -161,5 +161,5 @@ def test_a_pull_that_failed_once_is_not_why_a_pod_crashes(count, cause) -> None:
 def test_a_full_disk_explains_the_api_server_although_etcd_has_just_answered(state, left, cause):
     cluster = changed(with_needs("w1"), "m2", "apiserver", log_tail=(), **state)
     first, *others = cluster.node("m2").host.disks
-    findings, _ = judge(changed(cluster, "m2", "host", disks=(replace(first, size=2**34, **left), *others)))
+    findings, _ = diagnose(changed(cluster, "m2", "host", disks=(replace(first, size=2**34, **left), *others)))
     assert [f.cause for f in findings if f.code.startswith("apiserver.")] == [cause]

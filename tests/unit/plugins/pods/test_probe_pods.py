@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import probed, recorded, with_pods
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
@@ -25,7 +25,7 @@ def test_a_ready_node_that_starts_no_pod_is_critical_with_the_reason(
     shell: list[str], tmp_path: Path, situation: str, reason: str, advice: str
 ) -> None:
     pods, _ = probed(shell, tmp_path, recorded(situation))
-    (finding,) = judge(with_pods(pods))[0]
+    (finding,) = diagnose(with_pods(pods))[0]
     assert (finding.id, finding.severity) == ("kubelet.pods_stuck@w1", "critical")
     assert reason in finding.summary
     assert advice in finding.evidence[0]
@@ -37,7 +37,7 @@ def test_what_applications_do_wrong_is_no_finding(shell: list[str], tmp_path: Pa
     pods, _ = probed(shell, tmp_path, record)
     assert len(pods.waiting) == 12
     assert {each.step for each in pods.failing} == {"sandbox", "image", "volume"}
-    assert judge(with_pods(pods))[0] == ()
+    assert diagnose(with_pods(pods))[0] == ()
     assert "hunter2" in str(record)
     assert "hunter2" not in str(pods)
 
@@ -45,15 +45,15 @@ def test_what_applications_do_wrong_is_no_finding(shell: list[str], tmp_path: Pa
 def test_deleted_layers_get_a_new_store_without_consent(shell: list[str], tmp_path: Path) -> None:
     busy = with_pods(probed(shell, tmp_path, recorded("layers"))[0])
     idle = changed(busy, "w1", "runtime", is_idle=True, roots={"containerd": "/var/lib/containerd"})
-    findings, _ = judge(idle)
+    findings, _ = diagnose(idle)
     assert [(f.id, f.cause) for f in findings] == [
         ("runtime.database_corrupted@w1", ""),
         ("kubelet.pods_stuck@w1", "runtime.database_corrupted@w1"),
     ]
     steps, refusals = plan(idle, findings)
     assert ([step.kind for step in steps], refusals) == (["runtime_database"], ())
-    assert judge(predict(idle, steps))[0] == ()
-    assert judge(busy)[0][0].repair == "image_copy", "containers still run, so only that image is replaced"
+    assert diagnose(predict(idle, steps))[0] == ()
+    assert diagnose(busy)[0][0].repair == "image_copy", "containers still run, so only that image is replaced"
 
 
 @pytest.mark.needs("curl")
@@ -74,14 +74,14 @@ def test_conditions_are_read(shell: list[str], tmp_path: Path) -> None:
     record = recorded("applications")
     conditions = record["node"]["rows"][0]["object"]["status"]["conditions"]
     conditions[2] |= {"status": "True", "message": "kubelet has insufficient PID available"}
-    (finding,) = judge(with_pods(probed(shell, tmp_path, record)[0]))[0]
+    (finding,) = diagnose(with_pods(probed(shell, tmp_path, record)[0]))[0]
     assert (finding.id, finding.severity) == ("node.takes_no_pods@w1", "critical")
     assert finding.summary.endswith("PIDPressure: kubelet has insufficient PID available")
 
 
 @pytest.mark.needs("curl")
 def test_without_the_list_the_log_still_tells_and_the_rest_is_unknown(shell: list[str], tmp_path: Path) -> None:
-    findings, outcomes = judge(with_pods(probed(shell, tmp_path, {**recorded("runc"), "code": 403})[0]))
+    findings, outcomes = diagnose(with_pods(probed(shell, tmp_path, {**recorded("runc"), "code": 403})[0]))
     assert [f.id for f in findings] == ["kubelet.pods_stuck@w1"]
     assert {o.code for o in outcomes if o.state == "could_not_tell"} == {
         "node.essential_pod_down",
@@ -99,7 +99,7 @@ def test_the_words_of_a_kubelet_before_1_21(shell: list[str], tmp_path: Path) ->
         'code = Unknown desc = no shim"'
     )
     record["journal"] = [f"2026-12-30T20:46:{second}+0000 w1 kubelet[74]: {said}" for second in (34, 46)]
-    (finding,) = judge(with_pods(probed(shell, tmp_path, record)[0]))[0]
+    (finding,) = diagnose(with_pods(probed(shell, tmp_path, record)[0]))[0]
     assert finding.summary == "pods cannot start on w1: no shim"
 
 
@@ -151,6 +151,6 @@ def test_no_line_of_an_error_is_dropped(shell, tmp_path, lines, is_block):
     block = (f"{head}<", *(f"        {line}" for line in error.split("\n")), f" > {pod}")
     said = block if is_block else (f"{head}{json.dumps(error)} {pod}",)
     record["journal"] = [f"2026-12-30T20:46:{at}+0000 w1 kubelet[74]: {line}" for at in (34, 46) for line in said]
-    (finding,) = judge(with_pods(probed(shell, tmp_path, record)[0]))[0]
+    (finding,) = diagnose(with_pods(probed(shell, tmp_path, record)[0]))[0]
     assert "the driver is too old" in finding.summary
     assert finding.summary.count(" | ") == len(lines) - 1

@@ -1,4 +1,4 @@
-"""The repairs object_change and network_revert, and the redaction of the objects that the second look reads."""
+"""The repairs object_change and network_revert, and the redaction of the objects that the follow-up read reads."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from builders.captured import captured
-from builders.probe_functions import probe_output, second_look
+from builders.probe_functions import follow_up_script, probe_output
 from builders.small_steps import Machine
 from builders.work import Work, planned
 
@@ -20,7 +20,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primiti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.patch_object.object_change_plan import (  # noqa: E501 - the path of a module cannot be wrapped
     _request,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.object_undo import object_changes
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -86,15 +86,15 @@ def test_a_pod_that_exits_at_a_second_mistake_gets_a_partner(monkeypatch):
         sent.append("patch")
         return "@changed\n@done\n"
 
-    def partner(work, trials):
+    def addition(work, trials):
         findings = [Finding("addon.failing", host, "warning", "", about=f"a/{host}") for host in ("dns", "other")]
         blamed.extend(trials[0].criterion.blamed(captured("current", "healthy"), findings))
         sent.append("partner")
-        return Part(changed=True)
+        return StepResult(changed=True)
 
     for module in (trial, object_change_apply):
         monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
-    monkeypatch.setattr(trial, "try_partner", partner)
+    monkeypatch.setattr(trial, "try_further_correction", addition)
     work = Work(answers)
     work.proofs_known = work.proofs_now = tuple
     requests = [_request(ObjectEdit(PATH, (Field("/data/a", "1", "2"),), awaits="a/dns"))]
@@ -130,5 +130,5 @@ def test_an_object_without_secrets_arrives_unchanged(tmp_path, shell):
     key = "kubectl.kubernetes.io/last-applied-configuration"
     whole = {"metadata": {"annotations": {key: json.dumps({"data": data}, separators=(",", ":")) + "\n"}}, "data": data}
     (tmp_path / "row").write_text(json.dumps({"cells": [], "object": whole}, separators=(",", ":")))
-    said = probe_output(shell, f"{second_look(tmp_path)}\nkr_safe_objects <{tmp_path}/row")
+    said = probe_output(shell, f"{follow_up_script(tmp_path)}\nkr_safe_objects <{tmp_path}/row")
     assert json.loads(said)["object"] == {"metadata": {"annotations": {key: {"data": data}}}, "data": data}

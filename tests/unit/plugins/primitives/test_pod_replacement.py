@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_pod_apply as network_pod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods import pod_replacement
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 HEALTHY = captured("current", "healthy")
 ADMIN = admin_args(HEALTHY.node("m1"))
@@ -94,15 +94,15 @@ def marked(mark, allow):
 
 
 def follow(api, mark="keys-new", allow=f"pki.new_keys {CONSENT}"):
-    (step,) = judged(marked(mark, allow)).steps
+    (step,) = diagnosed(marked(mark, allow)).steps
     return "\n".join(line for part in addon_follow.apply(api, step) for line in part.lines)
 
 
 def question(api):
     cluster = marked("pods-keys-100", "pki.new_keys addon.repair_unfinished")
-    judgement = judged(cluster)
-    assert judgement.steps == ()
-    (refusal,) = with_obstacles(judgement, obstacles(api, judgement, cluster)).refusals
+    diagnosis = diagnosed(cluster)
+    assert diagnosis.steps == ()
+    (refusal,) = with_obstacles(diagnosis, obstacles(api, diagnosis, cluster)).refusals
     return refusal
 
 

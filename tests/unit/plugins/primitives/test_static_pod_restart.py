@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.small_steps import AT_ONCE, Machine
 
@@ -19,8 +19,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.networ
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 
 ADMIN, VIP, UID = "/etc/kubernetes/admin.conf", "10.77.0.100", "1" * 32
 KIND, LOST, CONSENT = "static_pod_restart", "pki.virtual_ip_lost", "pki.loaded_before_renewal"
@@ -59,16 +59,16 @@ def holding(host, address):
 
 def restarts(cluster, *allow):
     cluster = replace(cluster, allow=frozenset(allow))
-    return [[each for each in some if each.kind == KIND] for some in plan(cluster, judge(cluster)[0])]
+    return [[each for each in some if each.kind == KIND] for some in plan(cluster, diagnose(cluster)[0])]
 
 
 def test_kube_vip_is_the_cause_of_a_dead_virtual_ip_and_is_restarted_unasked():
     cluster = with_pod(dead())
-    assert [(f.id, f.severity) for f in judge(cluster)[0] if not f.cause] == [(f"{LOST}@m1", "critical")]
+    assert [(f.id, f.severity) for f in diagnose(cluster)[0] if not f.cause] == [(f"{LOST}@m1", "critical")]
     (step,), refusals = restarts(cluster)
     assert (step.args["pods"], refusals) == ([f"{UID}|kube-system/kube-vip|/m/kube-vip.yaml"], [])
     assert KINDS[KIND].is_alone(step.args)
-    assert LOST not in {f.code for f in judged(predict(cluster, [step])).findings}
+    assert LOST not in {f.code for f in diagnosed(predict(cluster, [step])).findings}
 
 
 WORKING = {
@@ -102,7 +102,7 @@ def test_a_newer_pod_and_an_etcd_are_left_alone():
 
 def test_after_an_expiry_the_restart_is_planned_behind_the_renewal():
     cluster = changed(with_pod(dead("power-loss"), after=5), "m1", "kubelet", running=True)
-    now = judged(cluster)
+    now = diagnosed(cluster)
     (finding,) = (f for f in now.findings if f.code == LOST)
     assert (finding.cause, f"{ADMIN} has expired" in finding.evidence[0]) == ("pki.kubeconfig_expired@m1", True)
     assert restarts(cluster)[0] == []

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.w
     Waits,
     parse,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 NOW = 1800000000  # 2027-01-15T08:00:00Z
@@ -115,30 +115,30 @@ def in_backoff():
 
 
 def test_slowness_is_the_root_cause_and_holds_back_the_restart():
-    before = judged(in_backoff())
+    before = diagnosed(in_backoff())
     assert [step.id for step in before.steps] == ["controller_backoff_reset@m1"]
     assert [node.name for node in hosts_to_measure(before.findings, in_backoff())] == ["m1", "m2", "m3"]
-    after = judged(with_waits(in_backoff(), SLOW_DISK))
+    after = diagnosed(with_waits(in_backoff(), SLOW_DISK))
     assert [(f.id, f.settling) for f in after.findings if not f.cause] == [("host.too_slow@m1", False)]
     assert after.steps == ()
 
 
 def test_slowness_by_which_nothing_fails_is_no_finding():
     healthy = captured("current", "healthy")
-    assert hosts_to_measure(judged(healthy).findings, healthy) == []
-    judgement = judged(with_waits(healthy, SLOW_DISK))
-    assert judgement.findings == ()
-    assert {o.state for o in judgement.outcomes if (o.code, o.host) == ("host.too_slow", "m1")} == {"ok"}
+    assert hosts_to_measure(diagnosed(healthy).findings, healthy) == []
+    diagnosis = diagnosed(with_waits(healthy, SLOW_DISK))
+    assert diagnosis.findings == ()
+    assert {o.state for o in diagnosis.outcomes if (o.code, o.host) == ("host.too_slow", "m1")} == {"ok"}
 
 
 def test_slowness_does_not_take_the_place_of_another_cause():
     broken = captured("current", "power-loss")
-    assert judged(with_waits(broken, SLOW_DISK)).findings == judged(broken).findings
+    assert diagnosed(with_waits(broken, SLOW_DISK)).findings == diagnosed(broken).findings
 
 
 def test_a_slow_kubelet_does_not_explain_the_controllers():
     starved = Waits(programs=(ProgramWaits("kubelet", 900, ran=0.001, queued=3),))
-    assert "host.too_slow" not in {f.code for f in judged(with_waits(in_backoff(), starved)).findings}
+    assert "host.too_slow" not in {f.code for f in diagnosed(with_waits(in_backoff(), starved)).findings}
 
 
 @pytest.mark.slow

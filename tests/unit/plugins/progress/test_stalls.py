@@ -21,14 +21,17 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.experi
     Split,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.waits import ProgramWaits, Waits
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.scheduling.scheduling import PendingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.progress import stalled_restart_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.prompts.alternatives import choices_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 KIND, CONSENT = "stalled_restart", "repair.apply=stalled_restart"
@@ -115,7 +118,7 @@ def with_needs(cluster, **needs):
 
 
 def restarted(cluster):
-    return [r["title"] for step in judged(cluster).steps if step.kind == KIND for r in step.args["restarts"]]
+    return [r["title"] for step in diagnosed(cluster).steps if step.kind == KIND for r in step.args["restarts"]]
 
 
 STALLED = {
@@ -140,7 +143,7 @@ STALLED = {
 def test_the_part_that_should_have_acted_is_restarted_with_consent(case):
     build, parts = STALLED[case]
     assert restarted(build()) == parts
-    unasked = judged(replace(build(), allow=frozenset()))
+    unasked = diagnosed(replace(build(), allow=frozenset()))
     assert (unasked.steps, [no.consent for no in unasked.refusals if no.kind == KIND]) == ((), [CONSENT])
 
 
@@ -150,7 +153,7 @@ def test_the_part_that_should_have_acted_is_restarted_with_consent(case):
 )
 def test_the_question_says_what_the_restart_loses(build, said):
     cluster = replace(build(), allow=frozenset())
-    proposed, __ = choices_for(judged(cluster).refusals, cluster)
+    proposed, __ = choices_for(diagnosed(cluster).refusals, cluster)
     effects = " ".join((*proposed.loses, *proposed.risks))
     assert proposed.loses
     assert said in effects
@@ -177,7 +180,7 @@ def kubelet_off():
     ids=["another member", "another API server", "a stopped process", "other nodes report", "a stopped unit"],
 )
 def test_slowness_elsewhere_neither_hides_a_failure_nor_holds_back_its_repair(build, host, program):
-    alone, beside = judged(build()), judged(waiting_for_disk(build(), host, program))
+    alone, beside = diagnosed(build()), diagnosed(waiting_for_disk(build(), host, program))
     assert alone.steps
     assert [step.id for step in beside.steps] == [step.id for step in alone.steps]
     assert [finding.cause for finding in beside.findings] == [""] * len(beside.findings)
@@ -214,10 +217,10 @@ def test_no_new_controller_manager_evicts_the_pods_of_a_silent_node():
 def asking(*outcomes, was_missed=False):
     """Return a cluster in which a pod of w1 has asked these (function, outcome), and one pod of CoreDNS is silent."""
     ends = ("w1", "shop/web", 7, "10.244.3.2", "10.96.0.10", 53, "udp")
-    questions = tuple(Question(function, *ends, outcome, was_missed=was_missed) for function, outcome in outcomes)
+    questions = tuple(PodRequest(function, *ends, outcome, was_missed=was_missed) for function, outcome in outcomes)
     silent_pod = Attempt("an endpoint", "fails", "is silent", host="m1", program="kube-system/coredns-5d78c9869d-x2x9z")
     tried = Experiment(Split("endpoints", "10.96.0.10:53", "w1", pid=7, dns_name="kubernetes"), (silent_pod,))
-    return replace(settled(), asked={"w1": Asked(questions)}, experiments=(tried,))
+    return replace(settled(), asked={"w1": RequestResults(questions)}, experiments=(tried,))
 
 
 def suspected(cluster, about):
@@ -245,12 +248,12 @@ def test_a_network_plugin_is_only_suspected_if_it_has_pods():
 def applied(monkeypatch, broken, *afterwards):
     """Apply the step. afterwards: the cluster after each restart. Return the scripts' hosts, and the failure."""
     monkeypatch.setattr(stalled_restart_apply, "wait", lambda seconds, attempt: attempt())
-    (step,), ran = judged(broken).steps, []
+    (step,), ran = diagnosed(broken).steps, []
     work = SimpleNamespace(
         host=step.host,
         store=SimpleNamespace(note=lambda name: None, put_note=lambda name, value: None),
         pipe=lambda script, args, at: ran.append((args.get("unit") or args["components"][0], at)),
-        outcome=lambda answer, title: Part(changed=True),
+        outcome=lambda answer, title: StepResult(changed=True),
         cluster_now=lambda: afterwards[len(ran) - 1],
     )
     return ran, [part.failed for part in stalled_restart_apply.apply(work, step)][-1]
@@ -264,7 +267,7 @@ def test_the_kubelet_is_only_restarted_if_the_runtime_was_not_enough(monkeypatch
 
 def test_a_finding_that_the_restart_only_hides_is_no_cure(monkeypatch):
     hidden = with_listed(pending(), "leases", "kube-scheduler", acquired=ago(5))
-    assert judged(hidden).findings == ()
+    assert diagnosed(hidden).findings == ()
     ran, failure = applied(monkeypatch, pending(), hidden)
     assert ran == [("kube-scheduler", "m2")]
     assert "the restart of kube-scheduler on m2 did not help: pods are not scheduled" in failure

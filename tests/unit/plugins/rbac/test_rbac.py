@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_rbac
 from builders.rbac_cluster import ADMINS, KCM, NOW, cluster, findings, rbac_facts, without
 
@@ -29,7 +29,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import load
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import stuck
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
 
@@ -90,7 +90,7 @@ def test_a_star_covers_every_word_in_its_place() -> None:
 
 @pytest.mark.parametrize("minor", range(20, 37))
 def test_nothing_is_wrong_with_what_a_cluster_is_created_with(minor: int) -> None:
-    found, outcomes = judge(cluster(rbac_facts(minor)), ["rbac"])
+    found, outcomes = diagnose(cluster(rbac_facts(minor)), ["rbac"])
     assert found == ()
     assert [o for o in outcomes if o.state == "could_not_tell"] == []
 
@@ -208,7 +208,7 @@ def test_only_names_where_only_etcd_answers() -> None:
     facts = rbac_facts(
         source="etcd", objects=names, why="kube-apiserver is not listening", version="", auth_config=None
     )
-    found, outcomes = judge(cluster(facts), ["rbac"])
+    found, outcomes = diagnose(cluster(facts), ["rbac"])
     assert [f.code for f in found] == ["rbac.bootstrap_object_missing"]
     unknown = {o.code for o in outcomes if o.state == "could_not_tell"}
     assert unknown == {
@@ -230,7 +230,7 @@ def test_the_master_that_may_read_everything_is_believed_first() -> None:
 
 def test_it_is_unknown() -> None:
     locked = parsed_rbac(why="kube-apiserver is not listening")
-    found, outcomes = judge(cluster(locked), ["rbac"])
+    found, outcomes = diagnose(cluster(locked), ["rbac"])
     assert found == ()
     assert any("is not listening" in o.why for o in outcomes if o.code == "rbac.bootstrap_object_missing")
 
@@ -329,12 +329,12 @@ def test_an_apiserver_that_is_down_does_not_prevent_it_while_two_run(down: set[s
 )
 def test_only_the_role_of_the_probes_explains_an_apiserver_that_is_down(also: str, cause: str) -> None:
     broken = changed(cluster(without(rbac_facts(), KCM, also)), "m2", "apiserver", listening=False)
-    assert [f.cause for f in judge(broken, ["apiserver", "rbac"])[0] if f.code == "apiserver.down"] == [cause]
+    assert [f.cause for f in diagnose(broken, ["apiserver", "rbac"])[0] if f.code == "apiserver.down"] == [cause]
 
 
 def test_missing_defaults_are_waited_for_while_an_apiserver_restarts() -> None:
     """Seed 127: the run failed seconds before they were back."""
     broken = cluster(without(rbac_facts(), KCM))
-    assert stuck(judge(broken, ["rbac"])[0]) == "rbac.bootstrap_object_missing@m2"
-    (found,), _ = judge(changed(broken, "m2", "apiserver", listening=False), ["rbac"])
+    assert stuck(diagnose(broken, ["rbac"])[0]) == "rbac.bootstrap_object_missing@m2"
+    (found,), _ = diagnose(changed(broken, "m2", "apiserver", listening=False), ["rbac"])
     assert stuck((found,)) == ""

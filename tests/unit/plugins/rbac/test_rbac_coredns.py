@@ -12,7 +12,7 @@ from builders.rbac_cluster import cluster, findings, rbac_facts, without
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac_defaults import OF_COREDNS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 ROLE, BINDING = OF_COREDNS
 OTHER = {**OF_COREDNS[BINDING], "roleRef": {"kind": "ClusterRole", "name": "dns-of-the-site"}}
@@ -51,7 +51,7 @@ def test_a_step_is_planned_for_an_api_server_that_has_just_ended(silent_for, kin
     subject = changed(
         subject, "m1", "rbac", objects=without(master.rbac, "ClusterRoleBinding kubeadm:cluster-admins").objects
     )
-    found = tuple(each for each in judged(subject).findings if each.repair == "rbac_objects")
+    found = tuple(each for each in diagnosed(subject).findings if each.repair == "rbac_objects")
     down = changed(
         subject, "m1", "apiserver", listening=False, started=0, log_written=master.apiserver.now - silent_for
     )

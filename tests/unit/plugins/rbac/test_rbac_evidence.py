@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.rbac_cluster import ADMINS, KCM, KUBELET_CLIENT, PROXIER, cluster, rbac_facts, without
 from builders.releases import GROUPS, RELEASES, release, with_groups
 
@@ -29,15 +29,15 @@ def new(facts: RbacFacts) -> Cluster:
 
 
 def codes(subject: Cluster) -> set[str]:
-    return {f.code for f in judge(subject, ["rbac"])[0]}
+    return {f.code for f in diagnose(subject, ["rbac"])[0]}
 
 
 def unknown(subject: Cluster) -> str:
-    return " ".join(o.why for o in judge(subject, ["rbac"])[1] if o.state == "could_not_tell")
+    return " ".join(o.why for o in diagnose(subject, ["rbac"])[1] if o.state == "could_not_tell")
 
 
 def created(subject: Cluster) -> list[str]:
-    steps, __ = plan(subject, judge(subject, ["rbac"])[0])
+    steps, __ = plan(subject, diagnose(subject, ["rbac"])[0])
     bodies = (json.loads(body) for step in steps for body in step.args.get("bodies", ()))
     return [f"{body['kind']} {body['metadata']['name']}" for body in bodies]
 
@@ -93,7 +93,7 @@ def test_a_later_patch_release_has_what_the_recordings_on_both_sides_have() -> N
 
 @pytest.mark.parametrize("kind", ["ClusterRole", "ClusterRoleBinding"])
 def test_a_role_and_its_binding_prove_each_other(kind: str) -> None:
-    (found,), __ = judge(new(without(release("1.34.3"), f"{kind} {YOUNG}")), ["rbac"])
+    (found,), __ = diagnose(new(without(release("1.34.3"), f"{kind} {YOUNG}")), ["rbac"])
     assert (found.repair, found.evidence[0]) == ("rbac_bootstrap", f"{kind}: {YOUNG}")
 
 

@@ -6,7 +6,7 @@ import json
 from dataclasses import replace
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.rbac_cluster import ADMINS, KCM, cluster, findings, rbac_facts, without
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.rbac.rbac import RbacObject
@@ -66,13 +66,13 @@ def test_a_healthy_cluster_older_than_all_data_is_healthy(minor: int) -> None:
     roles = {key.replace("kubelet-config-1.20", f"kubelet-config-1.{minor}"): o for key, o in facts.objects.items()}
     meant = {key: RbacObject(json.dumps(dict(m))) for key, m in defaults_of(minor).kubeadm.items()}
     facts = replace(facts, config_maps=names, objects={**roles, **meant})
-    found, outcomes = judge(cluster(facts), ["rbac"])
+    found, outcomes = diagnose(cluster(facts), ["rbac"])
     assert found == ()
     assert [o for o in outcomes if o.state == "could_not_tell"] == []
 
 
 def test_of_a_version_older_than_what_is_known_nothing_is_reported() -> None:
-    found, outcomes = judge(cluster(replace(rbac_facts(20), version="1.17.3")), ["rbac"])
+    found, outcomes = diagnose(cluster(replace(rbac_facts(20), version="1.17.3")), ["rbac"])
     assert found == ()
     whys = {o.why for o in outcomes if o.state == "could_not_tell" and o.code.startswith("rbac.")}
     assert whys == {
@@ -96,13 +96,13 @@ def test_what_a_feature_gate_or_a_newer_version_removes_is_unknown(version: str,
     facts = without(rbac_facts(36, version=version), GATED)
     subject = cluster(facts)
     nodes = tuple(replace(n, apiserver=replace(n.apiserver, flags=(flag,))) for n in subject.nodes if n.apiserver)
-    found, outcomes = judge(replace(subject, nodes=nodes), ["rbac"])
+    found, outcomes = diagnose(replace(subject, nodes=nodes), ["rbac"])
     assert found == ()
     (reported,) = {o.why for o in outcomes if o.code == "rbac.bootstrap_object_missing" and o.state == "could_not_tell"}
     assert GATED in reported
     facts = without(facts, KCM)  # every version has that one, whatever its gates are
     nodes = tuple(replace(n, rbac=facts) for n in nodes)
-    found, _ = judge(replace(subject, nodes=nodes), ["rbac"])
+    found, _ = diagnose(replace(subject, nodes=nodes), ["rbac"])
     assert {f.code for f in found} == {"rbac.bootstrap_object_missing"}
     assert GATED.partition(" ")[2] not in "".join(line for f in found for line in f.evidence)
 
@@ -124,7 +124,7 @@ def test_a_hardened_cluster_is_left_closed(also: tuple[str, ...]) -> None:
     """kubeadm's documentation advises deleting the binding of cluster-info, and the approval of new nodes."""
     facts = without(rbac_facts(36), *CLOSED)
     facts = replace(facts, config_maps=tuple(name for name in facts.config_maps if name not in also))
-    found, _ = judge(cluster(facts), ["rbac"])
+    found, _ = diagnose(cluster(facts), ["rbac"])
     assert found == ()
 
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 import yaml
-from builders.probe_functions import everything, probe_output, probe_section, second_look, tool
+from builders.probe_functions import everything, follow_up_script, probe_output, probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import search, table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.roles import NAMES
@@ -34,7 +34,7 @@ def awk(request, tmp_path):
 
 def through(awk, command, lines):
     (awk.parent / "text").write_text("".join(f"{line}\n" for line in lines))
-    script = f"{second_look(awk.parent)}KR_SET_PUBLIC='erp pg orders-db'; {command} <{awk.parent}/text"
+    script = f"{follow_up_script(awk.parent)}KR_SET_PUBLIC='erp pg orders-db'; {command} <{awk.parent}/text"
     return probe_output(SH, script, awk).splitlines()
 
 
@@ -164,7 +164,7 @@ def node_with_pod(root, runtime="containerd", pod="shop_web-1"):
     tool(root / "bin", program, f'case "$*" in *" c1") cat {root}/record ;; esac')
     tool(root / "bin", "journalctl", ":")
     settings = f"KUBELET_ROOT={root}/kubelet KR_RUNTIME={runtime} KR_SOCKET=/s KR_SET_PUBLIC=pg KR_SET_ADDONS='{NAMES}'"
-    return f"{second_look(root)}{settings}\nkr_find_own() {{ :; }}\n"
+    return f"{follow_up_script(root)}{settings}\nkr_find_own() {{ :; }}\n"
 
 
 @pytest.mark.parametrize("runtime", RECORDS)

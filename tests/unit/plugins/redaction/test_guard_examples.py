@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
-from builders.probe_functions import everything, probe_output, second_look
+from builders.probe_functions import everything, follow_up_script, probe_output
 from builders.sh_files import OF_PROBE
 
 SECRET = "hunter2"
@@ -71,7 +71,7 @@ def test_what_the_examples_say(shell: list[str], tmp_path: Path, name: str, guar
     assert [text for text in guard.stays if SECRET not in everything(text)] == []
     # With busybox also its own awk and grep: their expressions are not quite the others'.
     own = "".join(f'{tool}() {{ busybox {tool} "$@"; }}\n' for tool in ("awk", "grep", "sed") if shell[0] == "busybox")
-    script = own + second_look(tmp_path)
+    script = own + follow_up_script(tmp_path)
     for number, text in enumerate([*guard.leaves, *guard.stays]):
         file = tmp_path / str(number)
         file.write_text(f"{text}\n", encoding="utf-8")

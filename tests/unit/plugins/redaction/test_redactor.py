@@ -16,7 +16,7 @@ import pytest
 import yaml
 from builders.captured import FIXTURES, captured
 from builders.confined import step
-from builders.probe_functions import probe_output, probe_section, second_look, tool
+from builders.probe_functions import follow_up_script, probe_output, probe_section, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import match, rules
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import history
@@ -25,7 +25,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding
 
 CORPUS = yaml.safe_load((Path(__file__).parents[3] / "fixtures" / "secrets.yml").read_text())
 PROFILES = [path.parent.name for path in FIXTURES.glob("*/healthy")]
@@ -71,7 +71,7 @@ def planted(form, seed=0):
 
 
 def outputs(awk, texts, reader):
-    script = f"{second_look(awk.parent)}kr_pod_log() {{ :; }}\n"
+    script = f"{follow_up_script(awk.parent)}kr_pod_log() {{ :; }}\n"
     for number, text in enumerate(texts):
         file = awk.parent / str(number)
         file.write_text(f"{text}\n")
@@ -141,7 +141,7 @@ def test_the_evidence_has_no_rest_of_a_line_that_its_limit_has_cut(shell, tmp_pa
 @pytest.mark.parametrize("form", sorted(CORPUS.keys() - {"log", "foreign"}))
 def test_no_planted_secret_is_in_a_report(tmp_path, form):
     cluster = captured("current", "healthy")
-    script = f'{second_look(tmp_path)}KR_COMPONENT=kubelet; kr_val now "{int(cluster.now.timestamp())}"\n'
+    script = f'{follow_up_script(tmp_path)}KR_COMPONENT=kubelet; kr_val now "{int(cluster.now.timestamp())}"\n'
     for number, text in enumerate(planted(form, 9)):
         (tmp_path / f"{number}.bak").write_text("kind: Earlier\n")
         (tmp_path / f"{number}").write_text(f"{text}\n")
@@ -151,9 +151,9 @@ def test_no_planted_secret_is_in_a_report(tmp_path, form):
         cluster.node("w1"), history=history.parse(probe_section(SH, f"{script}kr_out sums sha256sum $KR_SUMMED"))
     )
     cluster = replace(cluster, nodes=(node,))
-    judgement = Judgement((Finding("kubelet.down", "w1", "critical", "the kubelet is not running"),), (), (), ())
-    saved = Path(report.save(tmp_path, judgement, cluster, would=0, done=(), run_id="r")).read_text()
-    page, terminal = page_of(judgement, cluster, run_id="r"), as_text(judgement, cluster, show="diagnosis", full=True)
+    diagnosis = Diagnosis((Finding("kubelet.down", "w1", "critical", "the kubelet is not running"),), (), (), ())
+    saved = Path(report.save(tmp_path, diagnosis, cluster, would=0, done=(), run_id="r")).read_text()
+    page, terminal = page_of(diagnosis, cluster, run_id="r"), as_text(diagnosis, cluster, show="diagnosis", full=True)
     for text in (saved, as_html(page), terminal, json.dumps(to_plain(node))):
         assert "blanked" in text
         assert MARK not in text

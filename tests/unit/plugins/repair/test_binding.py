@@ -27,9 +27,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registr
     StepKind,
     Undoing,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Choice, Finding
@@ -137,7 +137,7 @@ def test_a_repair_that_waits_for_another_has_its_answer_and_no_more(decide):
 
 
 def test_a_consent_that_a_step_turned_out_to_need(decide):
-    stopped = StepReport.of(decide(), "refused", Part(failed="edited by hand", consent=REVERT))
+    stopped = StepReport.of(decide(), "refused", StepResult(failed="edited by hand", consent=REVERT))
     given = [stopped.bound_consent]
     assert (stopped.consent, decide(given=given).args, decide(given=[REVERT]).args) == (
         REVERT,
@@ -161,14 +161,16 @@ def test_a_decision_about_the_cluster_is_not_stranded_by_the_facts_that_it_chang
 
 def test_real_repairs_and_their_followers_run_with_what_the_report_gives(tmp_path):
     cluster = refusing()
-    judgement = judged(cluster)
-    report.save(tmp_path, judgement, cluster, would=0, done=(), run_id="r")
+    diagnosis = diagnosed(cluster)
+    report.save(tmp_path, diagnosis, cluster, would=0, done=(), run_id="r")
     refused = json.loads((tmp_path / "report.json").read_text())["refused"]
-    plain, bound = (judged(giving(cluster, *(each[key] for each in refused))) for key in ("consent", "bound_consent"))
+    plain, bound = (
+        diagnosed(giving(cluster, *(each[key] for each in refused))) for key in ("consent", "bound_consent")
+    )
     assert {"kubelet_checkpoint", "kubelet_start", "etcd_stale_remove"} <= {each.kind for each in bound.steps}
     assert [replace(each, bound_consent="") for each in bound.steps] == list(plain.steps)
     own = next(each["bound_consent"] for each in refused if each["kind"] == "kubelet_checkpoint")
-    assert [each.kind for each in judged(giving(cluster, own)).steps] == ["kubelet_checkpoint", "kubelet_start"]
+    assert [each.kind for each in diagnosed(giving(cluster, own)).steps] == ["kubelet_checkpoint", "kubelet_start"]
 
 
 @pytest.mark.parametrize(
@@ -241,13 +243,13 @@ DB = (("StatefulSet", "db-0"), ("StatefulSet", "db-1"), ("DaemonSet", "db-abcde"
 def test_a_yes_covers_the_pods_that_were_listed_and_counted(then, is_covered):
     marked = tuple(with_mark(node, "pods-keys-100") if node.name == "m1" else node for node in HEALTHY.nodes)
     cluster = replace(HEALTHY, nodes=marked)
-    first = judged(cluster)
+    first = diagnosed(cluster)
     (question,) = with_obstacles(first, obstacles(listing(*DB), first, cluster)).refusals
     assert question.reason.endswith(". 3 pods will restart")
     cluster = giving(cluster, question.bound_consent)
-    judgement, __ = without_unshown_pods(listing(*then), judged(cluster), cluster)
-    assert [each.consent for each in judgement.refusals] == ["addon.replace_pods"] * (not is_covered)
-    assert len(judgement.steps) == is_covered
+    diagnosis, __ = without_unshown_pods(listing(*then), diagnosed(cluster), cluster)
+    assert [each.consent for each in diagnosis.refusals] == ["addon.replace_pods"] * (not is_covered)
+    assert len(diagnosis.steps) == is_covered
 
 
 def offering(loses, backup="of 14:42", needs=()):

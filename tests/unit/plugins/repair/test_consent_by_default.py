@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Planned, StepKind, Undoing
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged, with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 registry.load()
@@ -79,9 +79,9 @@ def test_a_repair_of_the_site_has_no_reason_to_be_free(kind):
 
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 def test_the_power_loss_incident_needs_no_consent(profile):
-    judgement = judged(captured(profile, "power-loss"))
-    assert "swap_off" in {step.kind for step in judgement.steps}
-    assert [each for each in (*judgement.steps, *judgement.refusals) if each.consent] == []
+    diagnosis = diagnosed(captured(profile, "power-loss"))
+    assert "swap_off" in {step.kind for step in diagnosis.steps}
+    assert [each for each in (*diagnosis.steps, *diagnosis.refusals) if each.consent] == []
 
 
 def swapping(**facts):
@@ -91,7 +91,7 @@ def swapping(**facts):
 
 
 def swap_step(cluster):
-    return next(step for step in judged(cluster).steps if step.kind == "swap_off")
+    return next(step for step in diagnosed(cluster).steps if step.kind == "swap_off")
 
 
 @pytest.mark.parametrize(
@@ -105,12 +105,12 @@ def test_swap_goes_off_unasked_and_stays_off_only_with_consent(facts, shown):
     cluster = swapping(**facts)
     step = swap_step(cluster)
     assert (step.consent, step.args["lasting"]) == ("", False)
-    left = judged(predict(cluster, [step]))
+    left = diagnosed(predict(cluster, [step]))
     (refusal,) = (each for each in left.refusals if each.kind == "swap_off")
     assert (refusal.consent, shown in refusal.reason) == ("repair.apply=swap_off", True)
     assert [finding.severity for finding in left.findings if finding.code == "host.swap_on"] == ["warning"]
     allowed = with_consents(cluster, [refusal.consent])
-    assert "host.swap_on" not in {f.code for f in judged(predict(allowed, [swap_step(allowed)])).findings}
+    assert "host.swap_on" not in {f.code for f in diagnosed(predict(allowed, [swap_step(allowed)])).findings}
 
 
 def test_without_that_consent_the_script_touches_no_unit(shell, tmp_path):
@@ -131,14 +131,14 @@ def with_failed_time_service(kubelet):
 
 def test_a_service_of_the_site_is_only_started_with_consent():
     cluster = with_failed_time_service(kubelet="enabled")
-    judgement = judged(cluster)
-    assert (judgement.steps, [each.consent for each in judgement.refusals]) == ((), ["repair.apply=service_start"])
-    (step,) = judged(with_consents(cluster, [judgement.refusals[0].bound_consent])).steps
+    diagnosis = diagnosed(cluster)
+    assert (diagnosis.steps, [each.consent for each in diagnosis.refusals]) == ((), ["repair.apply=service_start"])
+    (step,) = diagnosed(with_consents(cluster, [diagnosis.refusals[0].bound_consent])).steps
     assert step.args["attempt"] == ["chronyd"]
 
 
 def test_the_kubelet_does_not_wait_for_that_consent():
-    (step,) = judged(with_failed_time_service(kubelet="disabled")).steps
+    (step,) = diagnosed(with_failed_time_service(kubelet="disabled")).steps
     assert (step.args["enable"], step.args["attempt"], step.consent) == (["kubelet"], [], "")
 
 
@@ -152,15 +152,15 @@ def test_the_kubelet_does_not_wait_for_that_consent():
 )
 def test_a_yes_to_the_rest_of_a_repair_is_in_the_next_plan(cluster, kind, shown):
     """A preview asks for the rest after it has predicted the part that needs no consent."""
-    (part,) = (step for step in judged(cluster).steps if step.kind == kind)
-    (asked,) = (each for each in judged(predict(cluster, [part])).refusals if each.kind == kind)
-    (whole,) = (step for step in judged(with_consents(cluster, [asked.bound_consent])).steps if step.kind == kind)
+    (part,) = (step for step in diagnosed(cluster).steps if step.kind == kind)
+    (asked,) = (each for each in diagnosed(predict(cluster, [part])).refusals if each.kind == kind)
+    (whole,) = (step for step in diagnosed(with_consents(cluster, [asked.bound_consent])).steps if step.kind == kind)
     assert (shown in part.title, shown in whole.title) == (False, True)
     assert (whole.consent, whole.bound_consent) == (asked.consent, asked.bound_consent)
 
 
 def test_a_yes_to_another_line_of_fstab_leaves_the_part_that_needs_no_consent():
     cluster = swapping(fstab_swaps=("/swap.img",))
-    (asked,) = (each for each in judged(predict(cluster, [swap_step(cluster)])).refusals if each.kind == "swap_off")
+    (asked,) = (each for each in diagnosed(predict(cluster, [swap_step(cluster)])).refusals if each.kind == "swap_off")
     step = swap_step(with_consents(swapping(fstab_swaps=("/swap.img", "/dev/sda2")), [asked.bound_consent]))
     assert (step.title, step.args["lasting"]) == ("disable swap (/swap.img) until the next boot", False)

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from builders.captured import captured, changed
 from builders.copying import Nodes, put
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.putting import put_args
 from builders.small_steps import Machine
@@ -43,7 +43,7 @@ WHOLE = (12, 40, 7, 0)
 
 
 def steps(cluster: Cluster) -> list[str]:
-    return [step.id for step in plan(cluster, judge(cluster)[0])[0]]
+    return [step.id for step in plan(cluster, diagnose(cluster)[0])[0]]
 
 
 def with_file(path: str, state: str, own: tuple[int, ...], others: tuple[int, ...] = WHOLE) -> Cluster:
@@ -82,7 +82,7 @@ def test_nothing_is_written_to_a_path_that_a_cut_off_unit_names() -> None:
     cluster = changed(
         with_file(UNIT, "ok", (12, 21)), "m2", "kubelet", config=FileFact("/var/l", "missing"), config_kind_ok=False
     )
-    assert ([f.code for f in judge(cluster)[0] if not f.cause], steps(cluster)) == (
+    assert ([f.code for f in diagnose(cluster)[0] if not f.cause], steps(cluster)) == (
         ["host.unit_damaged"],
         ["unit_restore@m2"],
     )
@@ -90,7 +90,7 @@ def test_nothing_is_written_to_a_path_that_a_cut_off_unit_names() -> None:
 
 def test_an_empty_drop_in_that_no_other_node_has_turns_something_off() -> None:
     path = "/etc/systemd/system/kubelet.service.d/20-proxy.conf"
-    assert judge(with_file(path, "empty", (0,), ()))[0] == ()
+    assert diagnose(with_file(path, "empty", (0,), ()))[0] == ()
     alike = with_file(path, "empty", (0,))
     assert (steps(alike), steps(replace(alike, allow=frozenset({"kubelet.copy_secret_file"})))) == (
         [],
@@ -151,9 +151,9 @@ def test_a_manifest_is_damaged_wherever_it_is_cut_off_before_its_volumes() -> No
 def test_a_file_that_may_be_secret_needs_consent() -> None:
     lost = PodNeeds(files=(NamedFile("kube-apiserver", "--audit-webhook-config-file", FileFact(POLICY, "empty")),))
     cluster = changed(HEALTHY, "m2", "kubelet", needs=lost)
-    assert [r.consent for r in plan(cluster, judge(cluster)[0])[1]] == ["kubelet.copy_secret_file"]
+    assert [r.consent for r in plan(cluster, diagnose(cluster)[0])[1]] == ["kubelet.copy_secret_file"]
     allowed = replace(cluster, allow=frozenset({"kubelet.copy_secret_file"}))
-    assert [step.args["secret"] for step in plan(allowed, judge(allowed)[0])[0]] == [[POLICY]]
+    assert [step.args["secret"] for step in plan(allowed, diagnose(allowed)[0])[0]] == [[POLICY]]
 
 
 @pytest.mark.parametrize(("end", "is_damaged"), [("# a com", True), ("# a comment", False), ("# another", False)])
@@ -183,7 +183,7 @@ _UNCLEAN = "open /var/lib/kubelet/actuated_pods_state: structure needs cleaning"
 @pytest.mark.parametrize(("active", "is_cause"), [("activating", True), ("inactive", False)])
 def test_a_kubelet_that_exits_on_a_corrupted_file_system_is_not_started_again(active: str, is_cause: bool) -> None:
     cluster = changed(HEALTHY, "w1", "kubelet", active=active, healthz="", log_tail=(_UNCLEAN,))
-    causes = {f.id: f.cause for f in judge(cluster)[0]}
+    causes = {f.id: f.cause for f in diagnose(cluster)[0]}
     assert causes["kubelet.down@w1"] == "host.filesystem_corrupted@w1" * is_cause
     assert ("host.filesystem_corrupted@w1" in causes) == is_cause
     assert steps(cluster) == ["kubelet_start@w1"] * (not is_cause)
@@ -273,7 +273,9 @@ def test_any_crash_within_the_database_of_containerd_is_named(
     said = (
         probe_section(shell, f"crash() {{ kr_crash_words <{tmp_path}/log; }}; kr_out panic crash").outputs["panic"].text
     )
-    findings, _ = judge(changed(HEALTHY, "w1", "runtime", crashes=(Crash("containerd", ", ".join(said.splitlines())),)))
+    findings, _ = diagnose(
+        changed(HEALTHY, "w1", "runtime", crashes=(Crash("containerd", ", ".join(said.splitlines())),))
+    )
     assert [f.summary for f in findings] == [f"containerd does not run, because its {which} is corrupted"] * bool(which)
 
 
@@ -303,5 +305,5 @@ def test_the_probe_only_tries_a_server_that_may_be_gone(shell: list[str], server
 )
 def test_a_wrong_checksum_of_the_file_system_explains_a_runtime_that_is_down(said: str, cause: str) -> None:
     cluster = changed(HEALTHY, "w1", "runtime", active="failed", log_tail=(said,))
-    assert {f.code: f.cause for f in judge(cluster)[0]}["runtime.down"] == cause
+    assert {f.code: f.cause for f in diagnose(cluster)[0]}["runtime.down"] == cause
     assert steps(cluster) == ["runtime_start@w1"] * (not cause)

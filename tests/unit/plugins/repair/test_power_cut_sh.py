@@ -69,7 +69,7 @@ def test_mails_are_not_removed_while_their_archive_is_only_in_memory(machine: Ma
     # No inode is free until mails are removed.
     full = f'[ {int(has_room)} = 1 ] && [ "$(ls {queue} | wc -l)" -lt 150 ]'
     before = f"""mkdir() {{ case $* in */vault*) {full} || return 1 ;; esac; env mkdir "$@"; }}
-    kr_ladder_mail() {{ printf '8 mail\\t150\\tpack\\t{queue}\\n'; }}"""
+    kr_freeable_mail() {{ printf '8 mail\\t150\\tpack\\t{queue}\\n'; }}"""
     machine.places["kr_disk_space </dev/null"] = Path("kr_pack_mail .")
     assert machine.run("disk_space.sh", before).changed is has_room
     if has_room:

@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.causes import without
@@ -17,10 +17,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judge_and_plan
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnose_and_plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Finding, Node
 
 
 @pytest.mark.parametrize(
@@ -33,17 +33,17 @@ def test_only_recorded_steps_of_check_are_predicted(
     store.put_node(Node("m1", ("masters",), reachable=True))
     if recorded:
         store.add_effect(planned("controller_backoff_reset", {}))
-    _, cluster = judge_and_plan(store, {"masters": ["m1"]}, {}, check_mode)
+    _, cluster = diagnose_and_plan(store, {"masters": ["m1"]}, {}, check_mode)
     assert cluster.predicted == ({("controller_backoff_reset", "m1")} if predicted else set())
 
 
 def test_hosts_outside_the_limit_are_known_by_name(tmp_path: Path) -> None:
     store = RunStore(tmp_path)
     store.put_node(Node("m1", ("masters",)))
-    judged, cluster = judge_and_plan(store, {"masters": ["m1"], "workers": ["w1"]}, {}, False)
+    diagnosed, cluster = diagnose_and_plan(store, {"masters": ["m1"], "workers": ["w1"]}, {}, False)
     assert [node.name for node in cluster.nodes] == ["m1"]
     assert cluster.unseen == (Node("w1", ("workers",)),)
-    assert "(1 of 2 nodes inspected" in as_text(judged, cluster, show="diagnosis")
+    assert "(1 of 2 nodes inspected" in as_text(diagnosed, cluster, show="diagnosis")
 
 
 def _leaves(value: Any) -> Iterator[tuple[str, Any]]:
@@ -60,11 +60,11 @@ def _measured(cluster: Cluster) -> set[tuple[str, Any]]:
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 def test_a_prediction_invents_nothing_and_is_called_one(profile: str) -> None:
     before = captured(profile, "power-loss")
-    after = predict(before, plan(before, judge(before)[0])[0])
+    after = predict(before, plan(before, diagnose(before)[0])[0])
     assert after.would("certs_renew", "m1")
     assert after.would("etcd_member_replace")
     assert _measured(after) <= _measured(before)
-    left = Judgement(judge(after)[0], (), (), ())
+    left = Diagnosis(diagnose(after)[0], (), (), ())
     assert not {"pki.cert_expired", "etcd.member_data_lost"} & {f.code for f in left.findings}
     assert verdict(left, after).startswith("Verdict: predicted: ")
 

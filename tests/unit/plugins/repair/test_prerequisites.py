@@ -18,9 +18,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Planned, Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import cannot_settle
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Refusal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Finding, Refusal
 
 registry.load()
 HEALTHY = captured("current", "healthy")
@@ -51,9 +51,9 @@ def test_a_refusal_is_what_the_operator_would_meet_after_saying_yes(
     assert (steps, [(each.reason, each.consent) for each in refusals]) == ((), [(reason, consent)])
 
 
-def blocked() -> Judgement:
+def blocked() -> Diagnosis:
     found = (Finding("network.blocked", "m2", "critical", "x", repair="firewall_allow", consent="network.open_ports"),)
-    return Judgement(found, *plan(HEALTHY, found), ())
+    return Diagnosis(found, *plan(HEALTHY, found), ())
 
 
 @pytest.mark.parametrize(
@@ -69,10 +69,10 @@ def test_no_consent_is_asked_for_what_the_node_would_refuse(said: str | None, co
             raise AnsibleConnectionFailure("lost")
         return Answer(0, said, "")
 
-    judgement = blocked()
+    diagnosis = blocked()
     following = Refusal("kubelet_start", "m2", ("kubelet.down",), "the ports first", "network.open_ports")
-    judgement = replace(judgement, refusals=(*judgement.refusals, following))
-    told = with_obstacles(judgement, obstacles(SimpleNamespace(pipe=pipe), judgement, HEALTHY))
+    diagnosis = replace(diagnosis, refusals=(*diagnosis.refusals, following))
+    told = with_obstacles(diagnosis, obstacles(SimpleNamespace(pipe=pipe), diagnosis, HEALTHY))
     assert asked == [("firewall_allow.sh", True, True, "m2")]
     assert [each.consent for each in told.refusals] == [consent, consent]
     assert (told.refusals[0].reason == "look elsewhere") is (not consent)
@@ -92,22 +92,22 @@ def stopped(**more: Any) -> Cluster:
 
 
 def test_the_kubelet_is_started_after_its_runtime() -> None:
-    assert [step.kind for step in judged(stopped()).steps] == ["runtime_start", "kubelet_start"]
+    assert [step.kind for step in diagnosed(stopped()).steps] == ["runtime_start", "kubelet_start"]
 
 
 @pytest.mark.parametrize(("state", "how"), [("failed", "has failed"), ("refused", "is refused")])
 def test_it_is_not_started_if_the_runtime_was_not(state: str, how: str) -> None:
-    judgement = judged(stopped(attempts={("runtime_start", "w1"): state}))
-    assert "kubelet_start" not in [step.kind for step in judgement.steps]
-    assert [(each.reason, each.consent) for each in judgement.refusals] == [
+    diagnosis = diagnosed(stopped(attempts={("runtime_start", "w1"): state}))
+    assert "kubelet_start" not in [step.kind for step in diagnosis.steps]
+    assert [(each.reason, each.consent) for each in diagnosis.refusals] == [
         (f'"start the kubelet" is skipped: runtime.down must be repaired first, and runtime_start {how}', "")
     ]
 
 
 def test_nor_if_the_plan_refuses_to_start_the_runtime() -> None:
     cluster = changed(captured("legacy", "healthy"), "w1", "runtime", answers=False, live_restore=False)
-    judgement = judged(changed(cluster, "w1", "kubelet", running=False, healthz="", active="inactive"))
-    assert (judgement.steps, [each.kind for each in judgement.refusals]) == ((), ["runtime_start", "kubelet_start"])
+    diagnosis = diagnosed(changed(cluster, "w1", "kubelet", running=False, healthz="", active="inactive"))
+    assert (diagnosis.steps, [each.kind for each in diagnosis.refusals]) == ((), ["runtime_start", "kubelet_start"])
 
 
 def looping(result: str = "exit-code", **more: Any) -> Cluster:
@@ -121,10 +121,10 @@ def looping(result: str = "exit-code", **more: Any) -> Cluster:
 
 
 def test_a_runtime_that_systemd_starts_in_vain_is_not_started_and_nothing_is_awaited() -> None:
-    judgement = judged(looping())
-    assert (judgement.steps, [each.kind for each in judgement.refusals]) == ((), ["runtime_start", "kubelet_start"])
-    assert "nonsense" in judgement.refusals[0].reason
-    assert cannot_settle(judgement)
+    diagnosis = diagnosed(looping())
+    assert (diagnosis.steps, [each.kind for each in diagnosis.refusals]) == ((), ["runtime_start", "kubelet_start"])
+    assert "nonsense" in diagnosis.refusals[0].reason
+    assert cannot_settle(diagnosis)
 
 
 @pytest.mark.parametrize(("running", "is_looping"), [(False, True), (True, False)])
@@ -136,4 +136,4 @@ def test_a_kubelet_that_is_seen_at_the_moment_of_a_restart_is_in_the_loop(runnin
 
 @pytest.mark.parametrize("cluster", [looping("success"), looping(attempts={("disk_space", "w1"): "done"})])
 def test_it_is_started_if_it_is_coming_up_or_its_node_was_changed(cluster: Cluster) -> None:
-    assert [step.kind for step in judged(cluster).steps] == ["runtime_start", "kubelet_start"]
+    assert [step.kind for step in diagnosed(cluster).steps] == ["runtime_start", "kubelet_start"]

@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files.put_back_apply import ROWS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.restarts import guard_restart
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import with_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
 
@@ -104,7 +104,7 @@ def test_a_rolling_restart_minds_all_masters():
 
 
 def test_the_missing_file_comes_before_the_restart():
-    assert [(each.kind, each.args.get("relies_on")) for each in judged(emptied_worker()).steps] == [
+    assert [(each.kind, each.args.get("relies_on")) for each in diagnosed(emptied_worker()).steps] == [
         ("named_file", None),
         ("kubelet_kubeconfig", ["named_file"]),
         ("kubelet_start", ["kubelet_kubeconfig", "named_file"]),
@@ -113,7 +113,7 @@ def test_the_missing_file_comes_before_the_restart():
 
 @pytest.mark.parametrize("state", ["refused", "failed"])
 def test_the_kubelet_keeps_running_after_that_repair_did_not_succeed(state):
-    result = judged(replace(emptied_worker(), attempts={("named_file", "w1"): state}))
+    result = diagnosed(replace(emptied_worker(), attempts={("named_file", "w1"): state}))
     assert [each.kind for each in result.refusals] == ["kubelet_kubeconfig", "kubelet_start"]
 
 

@@ -10,7 +10,7 @@ import pytest
 from ansible.errors import AnsibleError
 from builders import etcd_nodes, rbac_cluster
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.unplanned import _options
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption import encryption as crypt
@@ -23,7 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import typed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node, Refusal, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Node, Refusal, Step
 
 HEALTHY = captured("current", "healthy")
 registry.load()
@@ -34,10 +34,10 @@ def task(name: str, cluster: Cluster, host: str, hosts: tuple[str, ...] = (), **
     kind = registry.KINDS[name]
     variables = {kind.options[option].variable: value for option, value in options.items()}
     cluster = replace(cluster, settings={variable: typed(variable, value) for variable, value in variables.items()})
-    findings = judge(cluster, [kind.phase.partition("_")[0]])[0]
+    findings = diagnose(cluster, [kind.phase.partition("_")[0]])[0]
     steps, refusals = plan(cluster, findings)
     own = [step for step in steps if (step.kind, step.host) == (name, host)]
-    if answer := answer_to_options(kind, host, cluster, Judgement(findings, steps, refusals, ()), hosts or (host,)):
+    if answer := answer_to_options(kind, host, cluster, Diagnosis(findings, steps, refusals, ()), hosts or (host,)):
         assert answer.get("failed", False) is answer["msg"].startswith("refused")
         return str(answer["msg"])
     reasons = [f"refused: {each.reason}" for each in refusals if (each.kind, each.host) == (name, host)]
@@ -48,7 +48,7 @@ def planned(name: str, cluster: Cluster, **options: Any) -> list[Step]:
     """The steps of a role or playbook with the variables of these options, which no module has examined."""
     kind = registry.KINDS[name]
     cluster = replace(cluster, settings={kind.options[option].variable: value for option, value in options.items()})
-    steps = plan(cluster, judge(cluster, [kind.phase.partition("_")[0]])[0])[0]
+    steps = plan(cluster, diagnose(cluster, [kind.phase.partition("_")[0]])[0])[0]
     return [step for step in steps if step.kind == name]
 
 
@@ -77,8 +77,8 @@ def test_a_wrong_certificate_stops_the_renewal_of_the_others(word: str, why: str
 
 def test_a_playbook_that_renews_only_a_misspelt_certificate_does_not_end_healthy() -> None:
     cluster = replace(ALL_DUE, settings={"kuberevive_renew_certificates": ["apisever"]})
-    findings = judge(cluster, ["pki"])[0]
-    state, why = end(Judgement(findings, *plan(cluster, findings), ()), 0, repairs=True)
+    findings = diagnose(cluster, ["pki"])[0]
+    state, why = end(Diagnosis(findings, *plan(cluster, findings), ()), 0, repairs=True)
     assert state == "undone"
     assert "did you mean apiserver?" in why
 

@@ -31,9 +31,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primiti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.patch_object.object_change_plan import (  # noqa: E501 - the path of a module cannot be wrapped
     _request,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_additions import FURTHER_CORRECTION_KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_partners import PARTNER_KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import Criterion
 
 MODULES = {
@@ -134,12 +134,14 @@ class Machines:
 def play(monkeypatch, kind, count, helps, failures):
     """Apply a step as StepBase.do does. Return the machines, the step's result, and whether it has raised."""
     step, names = step_of(kind, count)
-    machines, done = Machines(names, helps, failures), Part()
+    machines, done = Machines(names, helps, failures), StepResult()
     machines.work, criterion = Work(machines.answers), Criterion(machines.problem, seconds=0, goal=Goal())
-    for name in ("functions_work", "connections_work", "findings_gone"):
+    for name in ("health_tests_pass", "connections_work", "findings_gone"):
         monkeypatch.setattr(MODULES[kind], name, lambda *about: criterion, raising=False)
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
-    monkeypatch.setattr(trial, "try_partner", lambda work, trials: machines.call(Part, is_script=False))
+    monkeypatch.setattr(
+        trial, "try_further_correction", lambda work, trials: machines.call(StepResult, is_script=False)
+    )
     try:
         for part in MODULES[kind].apply(machines.work, step):
             if (done := done.then(part)).failed:
@@ -231,6 +233,6 @@ def test_no_repair_of_members_data_or_keys_is_on_trial():
     tested_elsewhere = {"firewall_allow", "runtime_cgroup", "webhook_restore"}
     general_remedies = {"config_correct", "bridge_address", "holder_remove"}
     assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies}
-    for kind in (*on_trial, *PARTNER_KINDS):
+    for kind in (*on_trial, *FURTHER_CORRECTION_KINDS):
         assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
         assert not {"etcd", "pki", "encryption", "certificates", "nodes"} & {*modules[kind].split(".")}

@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 from builders.captured import captured, changed
 from builders.confined import step
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.health_tests import Proof
@@ -17,7 +17,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.h
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial, trial_goal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_revert_apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal, of_functions, standing
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import (
+    Goal,
+    of_health_tests,
+    standing,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_close_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import (
     FileChange,
@@ -59,7 +63,7 @@ def file(monkeypatch, tmp_path):
     path = tmp_path / "10-net.conf"
     path.write_text("old")
     criterion = Criterion(interrupt, goal=Goal(findings=(FAILURE.id,)))
-    monkeypatch.setattr(network_revert_apply, "functions_work", lambda *about: criterion)
+    monkeypatch.setattr(network_revert_apply, "health_tests_pass", lambda *about: criterion)
     for module in (trial, trial_close_apply):
         monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
     change = planned("network_revert", {"path": str(path), "content": "new"}, "w1")
@@ -77,7 +81,7 @@ def next_run(file, *findings, allow=()):
     """Diagnose, plan and apply. Return the lines of the step."""
     found = tuple(Unfinished(str(mark), "run1", mark.name.removeprefix("unfinished-")) for mark in marks(file))
     cluster = replace(changed(HEALTHY, "w1", "host", unfinished=found), allow=frozenset(allow))
-    (finding,), _ = judge(cluster)
+    (finding,), _ = diagnose(cluster)
     assert "the test after network_revert of run run1 was interrupted" in finding.summary
     (close,), _ = plan(cluster, (finding,))
     parts = list(trial_close_apply.apply(Run(file.parent, "run2", close.kind, findings), close))
@@ -157,7 +161,7 @@ def test_a_file_does_not_lose_an_earlier_change_that_has_helped(end, back):
 )
 def test_a_function_that_was_not_tested_neither_keeps_nor_undoes_a_change(monkeypatch, now, verdict):
     before = {"dns": "fails", "logs": "fails", "write": "works"}
-    goal = of_functions([Proof(name, "w1", state, "") for name, state in before.items()], ["dns"])
+    goal = of_health_tests([Proof(name, "w1", state, "") for name, state in before.items()], ["dns"])
     monkeypatch.setattr(trial_goal, "proofs", lambda *of: [Proof(name, "w1", state, "") for name, state in now.items()])
     found = standing(goal, HEALTHY, ())
     assert ("problem" if found.problem else "untested" if found.untested else "met") == verdict

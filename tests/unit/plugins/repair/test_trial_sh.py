@@ -13,7 +13,7 @@ KR_TRIAL={root}/data KR_BIN_PLACES='{places}'
 kr_make_bin
 cp {root}/bin/etcdutl "$KR_TRIAL/bin/"
 kr_find_restorer && kr_value tool "$KR_RESTORES"
-kr_remove_trial "$KR_TRIAL" 2>/dev/null
+kr_remove_test "$KR_TRIAL" 2>/dev/null
 """
 
 
@@ -54,6 +54,6 @@ def test_the_quota_of_the_trial_exceeds_its_snapshot(tmp_path, shell):
     skipped = "".join(f"kr_{name}() {{ :; }}\n" for name in passed) + "kr_wait_on() { wait; }"
     machine.program("unshare", f'echo "$* " >{tmp_path}/flags')
     (tmp_path / "keeper").write_text(f"{os.getpid()}\n")
-    answer = machine.run("backup_trial.sh", skipped, do="etcd", place=tmp_path, file=snapshot)
+    answer = machine.run("backup_test_restore.sh", skipped, do="etcd", place=tmp_path, file=snapshot)
     assert "etcd does not start" in answer.failure
     assert f"--quota-backend-bytes {10 << 30} " in (tmp_path / "flags").read_text()

@@ -11,10 +11,10 @@ from ansible.utils import color
 from ansible.utils.display import Display
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Finding, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Finding, Node
 
 CLUSTER = Cluster((Node("m1", ("masters",)),), datetime(2026, 1, 2, tzinfo=timezone.utc))
-JUDGEMENT = Judgement((Finding("host.swap_on", "m1", "critical", "swap is on"),), (), (), ())
+DIAGNOSIS = Diagnosis((Finding("host.swap_on", "m1", "critical", "swap is on"),), (), (), ())
 
 
 def displayed(monkeypatch: pytest.MonkeyPatch, verbosity: int = 0) -> dict[str, str]:
@@ -28,7 +28,7 @@ def displayed(monkeypatch: pytest.MonkeyPatch, verbosity: int = 0) -> dict[str, 
     monkeypatch.setattr(Display(), "verbosity", verbosity)
     monkeypatch.setattr(color, "ANSIBLE_COLOR", True)
     monkeypatch.setattr(constants, "DEFAULT_LOG_PATH", "/some/log")
-    Report(JUDGEMENT, CLUSTER, "plan").display()
+    Report(DIAGNOSIS, CLUSTER, "plan").display()
     return shown
 
 

@@ -18,8 +18,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_re
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome, Refusal, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Outcome, Refusal, Step
 
 registry.load()
 CODES = sorted({*engine.layers_of(), "host.unreachable", "host.distribution"})
@@ -27,9 +27,9 @@ CLUSTER = captured("current", "healthy")
 AGAIN = " ".join(rerun.DEFAULT)
 
 
-def next_step(judgement: Judgement, show: str = "end", **more: object) -> tuple[str, str]:
+def next_step(diagnosis: Diagnosis, show: str = "end", **more: object) -> tuple[str, str]:
     """The sentence and the command with which the first lines of the report end."""
-    first = as_text(judgement, CLUSTER, show=show, columns=999, **more).strip().partition("\n\n")[0]
+    first = as_text(diagnosis, CLUSTER, show=show, columns=999, **more).strip().partition("\n\n")[0]
     *__, text, command = first.splitlines()
     assert text.startswith("Next step: ")
     return text.removeprefix("Next step: "), command.strip()
@@ -38,7 +38,7 @@ def next_step(judgement: Judgement, show: str = "end", **more: object) -> tuple[
 @pytest.mark.parametrize("show", ["diagnosis", "end"])
 def test_every_finding_without_a_repair_ends_with_an_instruction_and_a_command(show: str) -> None:
     for code in set(CODES) - {"cold.repair_not_lasting"}:  # its next step is check-reboot: see test_lasting.py
-        text, command = next_step(Judgement((Finding(code, "m2", "critical", "it is wrong"),), (), (), ()), show)
+        text, command = next_step(Diagnosis((Finding(code, "m2", "critical", "it is wrong"),), (), (), ()), show)
         assert re.fullmatch(r"Solve problem 1 by hand: \w+ .+\. Then run Kuberevive again\. Begin on m2 with:", text)
         assert "above" not in text, "the step stands at the top"
         assert re.match(r"[a-z][a-z0-9]+\b", command), code
@@ -50,13 +50,13 @@ def test_every_finding_whose_repair_does_not_run_ends_with_the_way_on() -> None:
     for kind, code in ((k.kind, case.code) for k in registry.KINDS.values() for case in k.cases):
         found = (Finding(code, "m2", "critical", "it is wrong", repair=kind),)
         asking = Refusal(kind, "m2", (code,), "it loses data", "etcd.quota_raise")
-        assert next_step(Judgement(found, (), (asking,), ()))[1] == f"{AGAIN} -e kuberevive_allow=etcd.quota_raise"
+        assert next_step(Diagnosis(found, (), (asking,), ()))[1] == f"{AGAIN} -e kuberevive_allow=etcd.quota_raise"
         refused = replace(asking, reason="install curl", consent="")
-        assert '"Refused repairs" says why' in next_step(Judgement(found, (), (refused,), ()))[0]
+        assert '"Refused repairs" says why' in next_step(Diagnosis(found, (), (refused,), ()))[0]
         step = Step(kind, registry.KINDS[kind].phase, "m2", "mend it", (code,))
         failed = StepReport(kind, "m2", "mend it", (code,), "failed", msg="mend it: no room")
-        assert '"Repairs in this run" says why' in next_step(Judgement(found, (step,), (), ()), done=[failed])[0]
-        assert next_step(Judgement(found, (step,), (), ())) == ("Run the planned repairs:", AGAIN)
+        assert '"Repairs in this run" says why' in next_step(Diagnosis(found, (step,), (), ()), done=[failed])[0]
+        assert next_step(Diagnosis(found, (step,), (), ())) == ("Run the planned repairs:", AGAIN)
 
 
 def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> None:
@@ -64,7 +64,7 @@ def test_every_vital_check_without_a_result_ends_with_what_would_give_one() -> N
     assert len(vital) > 8
     for check in vital:
         unknown = Outcome(check.code, "m2", "could_not_tell", "no answer in 9 s", check.vital)
-        text, command = next_step(Judgement((), (), (), (unknown,)))
+        text, command = next_step(Diagnosis((), (), (), (unknown,)))
         assert 'has no result on m2: see * under "Could not tell"' in text
         assert command == AGAIN
 
@@ -84,25 +84,25 @@ UNKNOWN_KEY = "Failed to connect to the host via ssh: Host key verification fail
 )
 def test_only_a_node_that_does_not_answer_needs_its_console(why: str, words: str, command: str) -> None:
     found = Finding("host.unreachable", "w1", "critical", "w1 is unreachable", evidence=(why,))
-    (step,) = next_steps(Judgement((found,), (), (), ()), CLUSTER, again=("kuberevive recover", "-i h"))
+    (step,) = next_steps(Diagnosis((found,), (), (), ()), CLUSTER, again=("kuberevive recover", "-i h"))
     assert words in step.text
     assert " ".join(step.command) == command
 
 
 def test_a_playbook_is_not_given_an_option_of_the_command() -> None:
     found = Finding("host.unreachable", "w1", "critical", "w1 is unreachable", evidence=(UNKNOWN_KEY,))
-    text, command = next_step(Judgement((found,), (), (), ()))
+    text, command = next_step(Diagnosis((found,), (), (), ()))
     assert "add the key to known_hosts" in text
     assert command == "ansible-playbook -i inventory/my.yml playbooks/diagnose.yml"
 
 
 def test_a_missing_tool_is_to_be_installed() -> None:
     cluster = without("curl", "current", "healthy")
-    assert next_steps(judged(cluster), cluster)[0].text.startswith("Install curl on m1")
+    assert next_steps(diagnosed(cluster), cluster)[0].text.startswith("Install curl on m1")
 
 
 def test_a_consent_comes_before_what_is_left_for_the_hands() -> None:
-    first, *others = next_steps(judged(refusing()), refusing())
+    first, *others = next_steps(diagnosed(refusing()), refusing())
     assert first.command[-1].startswith("-e kuberevive_allow=")
     assert any(each.text.startswith("Solve problem 1 by hand") for each in others)
 
@@ -110,21 +110,21 @@ def test_a_consent_comes_before_what_is_left_for_the_hands() -> None:
 def test_nothing_is_to_be_done_by_hand_while_another_run_repairs() -> None:
     other = Holder("20261220T031500Z-0a1b2c3d", "ops", "jump/1", "7:8", 300)
     cluster = replace(captured("current", "power-loss"), locked_by=other)
-    (step,) = next_steps(judged(cluster), cluster)
+    (step,) = next_steps(diagnosed(cluster), cluster)
     assert step.text.startswith("Change nothing")
     assert f"kuberevive_break_lock={other.run}" in step.text
     assert step.command == tuple(rerun.DEFAULT)
 
 
 def test_only_a_cluster_that_is_starting_is_told_to_wait() -> None:
-    judgement = Judgement((Finding("node.not_ready", "w1", "critical", "no lease", settling=True),), (), (), ())
+    diagnosis = Diagnosis((Finding("node.not_ready", "w1", "critical", "no lease", settling=True),), (), (), ())
     booted = changed(CLUSTER, "w1", "kubelet", active_for=20)
-    assert next_steps(judgement, booted)[0].text.startswith("The cluster is still starting")
+    assert next_steps(diagnosis, booted)[0].text.startswith("The cluster is still starting")
 
 
 def test_waiting_is_no_advice_if_the_remedy_is_known() -> None:
     booted = with_pods(without_sandbox('exec: "runc": executable file not found'), active_for=90)
-    assert "by hand: install that program on this node" in next_steps(judged(booted), booted)[0].text
+    assert "by hand: install that program on this node" in next_steps(diagnosed(booted), booted)[0].text
 
 
 def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
@@ -134,28 +134,28 @@ def test_the_consent_for_a_consequence_is_the_last_resort() -> None:
         Refusal(lost.repair, "m2", (lost.code,), "no quorum"),
         Refusal(quorum.repair, "m1", (quorum.code,), "it loses data", "etcd.quorum_restore=m1"),
     )
-    first, last = next_steps(Judgement((lost, quorum), (), refusals, ()), CLUSTER)
+    first, last = next_steps(Diagnosis((lost, quorum), (), refusals, ()), CLUSTER)
     assert first.text.startswith('Solve problem 1 by hand: "Refused repairs" says why')
     assert last.text.startswith("If you cannot solve problem 1, there is a last resort. The repair of etcd.quorum_lost")
     assert last.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
-    assert last.text in as_text(Judgement((lost, quorum), (), refusals, ()), CLUSTER, show="end", columns=999)
+    assert last.text in as_text(Diagnosis((lost, quorum), (), refusals, ()), CLUSTER, show="end", columns=999)
 
 
 def test_a_repair_outside_the_limit_is_to_be_run_without_it() -> None:
     found = Finding("host.swap_on", "w1", "critical", "swap", repair="swap_off")
-    judgement = Judgement((found,), (Step("swap_off", "host", "w1", "disable swap", (found.code,)),), (), ())
-    assert next_step(judgement, inside=["m1"], again=(*rerun.DEFAULT, "-l m1"))[1] == AGAIN
+    diagnosis = Diagnosis((found,), (Step("swap_off", "host", "w1", "disable swap", (found.code,)),), (), ())
+    assert next_step(diagnosis, inside=["m1"], again=(*rerun.DEFAULT, "-l m1"))[1] == AGAIN
 
 
 def test_what_a_failed_step_has_kept_from_running_is_named() -> None:
     found = (Finding("host.swap_on", "w1", "critical", "swap", repair="swap_off"),)
     step = Step("swap_off", "host", "w1", "disable swap", ("host.swap_on",))
     failed = StepReport("disk_space", "w1", "free space", ("host.disk_full",), "failed", msg="lost")
-    judgement = Judgement(found, (step,), (), ())
-    text = as_text(judgement, CLUSTER, show="end", done=[failed])
+    diagnosis = Diagnosis(found, (step,), (), ())
+    text = as_text(diagnosis, CLUSTER, show="end", done=[failed])
     assert "Skipped, because another repair of their node did not succeed:\n - w1: disable swap" in text
-    assert next_step(judgement, done=[failed])[1] == AGAIN
+    assert next_step(diagnosis, done=[failed])[1] == AGAIN
 
 
 def test_a_healthy_cluster_has_no_next_step() -> None:
-    assert "Next step" not in as_text(judged(CLUSTER), CLUSTER, show="end")
+    assert "Next step" not in as_text(diagnosed(CLUSTER), CLUSTER, show="end")

@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for, where_to_run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice_values import values_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Refusal
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Refusal
 
 registry.load()
 CATALOGUE = (Path(__file__).resolve().parents[4] / "docs" / "catalogue.md").read_text(encoding="utf-8")
@@ -48,7 +48,7 @@ def finding(code, host="m1", **more):
 
 
 def step_for(found, *refusals):
-    (step,) = next_steps(Judgement((found,), (), refusals, ()), CLUSTER)
+    (step,) = next_steps(Diagnosis((found,), (), refusals, ()), CLUSTER)
     return step.text, step.command[0]
 
 

@@ -12,7 +12,7 @@ import pytest
 import yaml
 from builders.browser import Browser, browser
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.situations import crowd, refusing
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
@@ -22,8 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.ti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     LAYERS,
     Cluster,
+    Diagnosis,
     Finding,
-    Judgement,
     Node,
     Refusal,
 )
@@ -33,10 +33,10 @@ PICTURES = Path(__file__).resolve().parents[4] / "tests" / "output" / "page"
 HOSTILE = "</script><img src=x onerror=alert(1)> `rm` \x1b[2J\u202e{{ 7 * 7 }} **bold** [a](javascript:b)"
 
 
-def judged(cluster: Cluster) -> Judgement:
-    findings, outcomes = judge(cluster)
+def diagnosed(cluster: Cluster) -> Diagnosis:
+    findings, outcomes = diagnose(cluster)
     steps, refusals = plan(cluster, findings)
-    return Judgement(findings, steps, refusals, tuple(o for o in outcomes if o.state == "could_not_tell"), outcomes)
+    return Diagnosis(findings, steps, refusals, tuple(o for o in outcomes if o.state == "could_not_tell"), outcomes)
 
 
 def step(host: str, kind: str, after: int, seconds: int, state: StepState = "done") -> StepReport:
@@ -63,8 +63,8 @@ WAITS = (Wait("m1", NOW + timedelta(seconds=23), NOW + timedelta(seconds=60), "h
 def test_text_from_a_node_is_never_markup() -> None:
     cluster = Cluster((Node(HOSTILE, ("masters",)),), NOW)
     findings = (Finding("host.disk_full", HOSTILE, "critical", HOSTILE, (HOSTILE,)),)
-    judgement = Judgement(findings, (), (Refusal("x", HOSTILE, (HOSTILE,), HOSTILE, "x.y"),), ())
-    page = page_of(judgement, cluster, run_id="run1", done=[step(HOSTILE, HOSTILE, 0, 1)], waits=WAITS)
+    diagnosis = Diagnosis(findings, (), (Refusal("x", HOSTILE, (HOSTILE,), HOSTILE, "x.y"),), ())
+    page = page_of(diagnosis, cluster, run_id="run1", done=[step(HOSTILE, HOSTILE, 0, 1)], waits=WAITS)
     html, markdown = as_html(page), as_markdown(page)
     assert "<img" not in html
     assert html.count("</script>") == 1
@@ -80,7 +80,7 @@ def test_text_from_a_node_is_never_markup() -> None:
 
 def test_the_page_of_a_hundred_nodes_is_small_and_loads_nothing() -> None:
     cluster = crowd(97)
-    html = as_html(page_of(judged(cluster), cluster, run_id="run1"))
+    html = as_html(page_of(diagnosed(cluster), cluster, run_id="run1"))
     assert len(html) < 500_000
     assert re.findall(r"<(?:link|img|iframe|object|base)\b|\ssrc=", html) == []
 
@@ -91,25 +91,25 @@ def test_markdown_stays_short_and_cuts_no_command(many: int) -> None:
     cluster = crowd(many)
     findings = tuple(Finding(f"x.{number}", "w1", "warning", "x") for number in range(many))
     reasons = tuple(Refusal("x", "w1", (f"x.{n}",), f"reason {n}", f"x.{n}") for n in range(min(many, 50)))
-    text = as_markdown(page_of(Judgement(findings, (), reasons, ()), cluster, run_id="run1", done=DONE * 9))
+    text = as_markdown(page_of(Diagnosis(findings, (), reasons, ()), cluster, run_id="run1", done=DONE * 9))
     assert 5 < len(text.splitlines()) <= 100
     assert text.count("```") % 2 == 0
 
 
 def test_what_is_to_do_is_the_plan_then_consent_and_nothing_on_a_healthy_cluster() -> None:
     cluster = captured("current", "power-loss")
-    first = page_of(judged(cluster), cluster, run_id="run1").next_step
+    first = page_of(diagnosed(cluster), cluster, run_id="run1").next_step
     assert first.text == "Run the planned repairs:"
     assert "playbooks/recover-power-loss.yml" in first.command
     healthy = captured("current", "healthy")
-    page = page_of(judged(healthy), healthy, run_id="run1")
+    page = page_of(diagnosed(healthy), healthy, run_id="run1")
     assert (page.next_step, page.to_do) == (None, [])
 
 
 @pytest.mark.parametrize("profile", ["current", "legacy"])
 def test_the_page_of_a_healthy_cluster_shows_it(profile: str) -> None:
     cluster = captured(profile, "healthy")
-    page = page_of(judged(cluster), cluster, run_id="run1")
+    page = page_of(diagnosed(cluster), cluster, run_id="run1")
     shown = page.cluster
     assert [row.nodes for row in shown.nodes] == ["m1", "m2", "m3", "w1"]
     assert {state for row in shown.nodes[:3] for state in row.states} == {"ok"}
@@ -124,7 +124,7 @@ def test_the_page_of_a_healthy_cluster_shows_it(profile: str) -> None:
 
 def test_the_page_of_a_broken_cluster_shows_it_and_leads_to_runbooks() -> None:
     cluster = captured("v1.34", "power-loss")
-    page = page_of(judged(cluster), cluster, run_id="run1")
+    page = page_of(diagnosed(cluster), cluster, run_id="run1")
     assert [row.states[LAYERS.index("host")] for row in page.cluster.nodes] == ["ok", *["critical"] * 3]
     assert page.cluster.nodes[0].states[LAYERS.index("rbac")] == "unknown"
     assert [row.role for row in page.cluster.etcd] == ["does not answer", "has no data", "does not answer"]
@@ -136,14 +136,14 @@ def test_the_page_shows_unreachable_nodes_strange_members_and_many_workers_in_fe
     cluster = refusing()
     lost = Node("m3", ("masters",), reachable=False, why="no route")
     cluster = replace(cluster, nodes=tuple(lost if node.name == "m3" else node for node in cluster.nodes))
-    shown = page_of(judged(cluster), cluster, run_id="run1").cluster
+    shown = page_of(diagnosed(cluster), cluster, run_id="run1").cluster
     assert shown.nodes[2].states == ("critical", *["unknown"] * 7)
     assert [(row.name, row.node, row.role) for row in shown.etcd[2:]] == [
         ("", "m3", "not inspected"),
         ("old", "", "only in the member list"),
     ]
     many = crowd(97)
-    assert len(page_of(judged(many), many, run_id="run1").cluster.nodes) < 10
+    assert len(page_of(diagnosed(many), many, run_id="run1").cluster.nodes) < 10
 
 
 def test_steps_and_waits_have_their_place_in_time() -> None:
@@ -169,7 +169,9 @@ def chromium(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Browser]:
 def test_the_page_works_in_a_browser(chromium: Browser, tmp_path: Path, width: int, scheme: str) -> None:
     cluster = captured("current", "power-loss")
     path = tmp_path / "report.html"
-    path.write_text(as_html(page_of(judged(cluster), cluster, run_id="run1", done=DONE, waits=WAITS)), encoding="utf-8")
+    path.write_text(
+        as_html(page_of(diagnosed(cluster), cluster, run_id="run1", done=DONE, waits=WAITS)), encoding="utf-8"
+    )
     chromium.errors.clear()
     chromium.open(path, width, scheme=scheme)
     assert chromium.run("document.documentElement.scrollWidth") <= width
@@ -192,7 +194,7 @@ def test_the_page_works_in_a_browser(chromium: Browser, tmp_path: Path, width: i
 def test_at_the_end_the_page_says_why_the_run_has_failed_and_what_is_left() -> None:
     cluster = captured("current", "power-loss")
     refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "no key")
-    page = page_of(Judgement((), judged(cluster).steps, (refusal,), ()), cluster, run_id="run1", done=[])
+    page = page_of(Diagnosis((), diagnosed(cluster).steps, (refusal,), ()), cluster, run_id="run1", done=[])
     assert page.opening.state.endswith("A repair has failed or was refused.")
     to_do = [each.text.partition(":")[0] for each in (page.next_step, *page.to_do)]
     assert to_do == [

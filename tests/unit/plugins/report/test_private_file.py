@@ -11,7 +11,7 @@ from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 STORED = Path(__file__).resolve().parents[3] / "fixtures/stored"
 OLD = (STORED / "0.1.0/report.json").read_text()
@@ -47,7 +47,7 @@ def test_a_report_that_does_not_fit_leaves_the_old_one_and_nothing_else(tmp_path
 
 def save_report(directory, run="20270101T000000Z-0123abcd"):
     cluster = captured("current", "healthy")
-    Report(judged(cluster), cluster, "diagnosis", run).save(directory)
+    Report(diagnosed(cluster), cluster, "diagnosis", run).save(directory)
 
 
 @pytest.mark.parametrize(

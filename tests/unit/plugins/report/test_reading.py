@@ -15,7 +15,7 @@ from builders.captured import FIXTURES, captured
 from builders.situations import crowd, refusing
 from builders.without import without
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import judge_archive
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.offline import report_of_archive
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reporting import Report, completed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.log_lines import tidy
@@ -24,11 +24,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site_c
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site_checks.site import SiteResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import manual
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.headline import headline
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
@@ -54,37 +54,39 @@ def unwrapped(monkeypatch):
 @cache
 def case(name):
     if name in ARCHIVES:
-        report = judge_archive(ARCHIVES[name])
-        return report.judgement, report.cluster
+        report = report_of_archive(ARCHIVES[name])
+        return report.diagnosis, report.cluster
     cluster = BUILT[name]() if name in BUILT else captured(*name.split("/"))
-    return completed(judged(cluster), cluster, "diagnosis"), cluster
+    return completed(diagnosed(cluster), cluster, "diagnosis"), cluster
 
 
-def run(judgement, cluster, state, told=None, **more):
+def run(diagnosis, cluster, state, told=None, **more):
     """The reports that one run prints, if each of its steps ends in that state and solves nothing."""
-    plan = Report(judgement, cluster, "plan", again=AGAIN, told=told or Told(), is_check=state == "would")
+    plan = Report(diagnosis, cluster, "plan", again=AGAIN, told=told or Told(), is_check=state == "would")
     done = [
-        StepReport.of(s, state, Part(True, (f"changed {s.id}",), failed=f"{s.id} broke" if state == "failed" else ""))
-        for s in judgement.steps
+        StepReport.of(
+            s, state, StepResult(True, (f"changed {s.id}",), failed=f"{s.id} broke" if state == "failed" else "")
+        )
+        for s in diagnosis.steps
     ]
     end = replace(plan, show="end", done=done, told=plan.told_afterwards, **more)
     if state == "would" and done:
-        then = predict(cluster, judgement.steps)
-        left = completed(judged(then), then, "end", observed=judgement)
-        end = replace(end, judgement=left, cluster=then, observed=(judgement, cluster), would=len(done))
+        then = predict(cluster, diagnosis.steps)
+        left = completed(diagnosed(then), then, "end", observed=diagnosis)
+        end = replace(end, diagnosis=left, cluster=then, observed=(diagnosis, cluster), would=len(done))
     return [end] if plan.is_needless else [plan, end]
 
 
 def reports(name, kind):
-    judgement, cluster = case(name)
+    diagnosis, cluster = case(name)
     if kind == "diagnosis":
-        return [Report(judgement, cluster, "diagnosis", again=AGAIN)]
+        return [Report(diagnosis, cluster, "diagnosis", again=AGAIN)]
     if kind == "refused":
-        return run(replace(judgement, steps=()), cluster, "done")
+        return run(replace(diagnosis, steps=()), cluster, "done")
     if kind == "dialogue":
-        (preview,) = run(judgement, cluster, "would", prompted=list(KINDS))
-        return [preview, *run(judgement, cluster, "done", preview.told_afterwards)]
-    return run(judgement, cluster, {"repaired": "done", "failed": "failed", "check": "would"}[kind])
+        (preview,) = run(diagnosis, cluster, "would", prompted=list(KINDS))
+        return [preview, *run(diagnosis, cluster, "done", preview.told_afterwards)]
+    return run(diagnosis, cluster, {"repaired": "done", "failed": "failed", "check": "would"}[kind])
 
 
 def text_of(report):
@@ -104,11 +106,11 @@ def without_choices(text):
 @pytest.mark.parametrize("kind", RUNS)
 @pytest.mark.parametrize("name", CASES)
 def test_nothing_is_printed_twice(name, kind):
-    judgement, __ = case(name)
+    diagnosis, __ = case(name)
     shown = reports(name, kind)
     lines = without_choices("".join(map(text_of, shown))).splitlines()
-    roots = {tidy(each.summary) for each in judgement.findings if not each.cause}
-    said = roots | {tidy(each.reason) for each in judgement.refusals}
+    roots = {tidy(each.summary) for each in diagnosis.findings if not each.cause}
+    said = roots | {tidy(each.reason) for each in diagnosis.refusals}
     # One text may begin with another.
     assert [t for t in said if sum(line.endswith(f": {t}") for line in lines) > 1] == []
     if name != "crowd":  # where one node stands for those that differ in names and numbers
@@ -122,7 +124,7 @@ def test_nothing_is_printed_twice(name, kind):
 @pytest.mark.parametrize("name", CASES)
 def test_the_first_lines_say_what_is_broken_what_that_means_and_what_to_run(name, kind):
     last = reports(name, kind)[-1]
-    lines, now = first_lines(last), (last.observed or (last.judgement,))[0]
+    lines, now = first_lines(last), (last.observed or (last.diagnosis,))[0]
     words = [line for line in lines if not line.startswith("     ")]
     assert re.match(r"(.+ (is|are) down\. )?(The|After this run's repairs, the) cluster ", lines[0])
     assert ("cluster is healthy" in lines[0]) == (not now.findings and not now.unproven)
@@ -155,11 +157,11 @@ def test_a_preview_leaves_the_command_and_the_consent_to_its_prompt():
 
 
 def test_a_second_preview_has_only_the_repairs_to_confirm_and_the_run_does_not_list_them_again():
-    judgement, cluster = case("current/power-loss")
-    (first,) = run(judgement, cluster, "would", prompted=list(KINDS))
-    (second,) = run(judgement, cluster, "would", first.told_afterwards, prompted=list(KINDS))
-    plan, __ = run(judgement, cluster, "done", second.told_afterwards)
-    parts = ("a disk is full", "Applications:", "Health tests:", judgement.steps[0].title)
+    diagnosis, cluster = case("current/power-loss")
+    (first,) = run(diagnosis, cluster, "would", prompted=list(KINDS))
+    (second,) = run(diagnosis, cluster, "would", first.told_afterwards, prompted=list(KINDS))
+    plan, __ = run(diagnosis, cluster, "done", second.told_afterwards)
+    parts = ("a disk is full", "Applications:", "Health tests:", diagnosis.steps[0].title)
     assert [[part in text_of(each) for part in parts] for each in (first, second, plan)] == [
         [True, True, True, True],
         [False, False, False, True],
@@ -174,12 +176,14 @@ def test_a_preview_explains_a_consent_for_which_no_prompt_follows():
 
 
 def test_the_end_of_a_healthy_run_lists_what_its_repairs_leave_to_do():
-    judgement, cluster = case("current/healthy")
+    diagnosis, cluster = case("current/healthy")
     answer = Answer(0, "@changed\n@did changed the manifest\n@to_do use --patches at the next upgrade\n@done", "")
-    part = Part(True, tuple(answer.lines), to_do=tuple(answer.to_do)).then(Part.leaving("tell the balancer"))
+    part = StepResult(True, tuple(answer.lines), to_do=tuple(answer.to_do)).then(
+        StepResult.leaving("tell the balancer")
+    )
     step = Step("apiserver_probes", "apiserver", "m1", "change the probes", (), warnings=("Flux will undo this",))
     done = [StepReport.of(replace(step, host=host), "done", part) for host in ("m1", "m2")]
-    report = Report(judgement, cluster, "end", done=done)
+    report = Report(diagnosis, cluster, "end", done=done)
     before, __, left = text_of(report).partition("\nLeft for you to do:\n")
     assert left.partition("\n\n")[0].splitlines() == [
         f" - m1, m2: {text}."
@@ -203,7 +207,7 @@ def test_a_check_of_the_site_that_passes_leaves_a_trace(show):
     check = SiteCheck("raid", "warning", "swap it", "it is degraded", ("masters",), 10, "true", "", "", 0)
     results = {"m1": [SiteResult(check)], "m2": [SiteResult(check)], "m3": [SiteResult(check, exit_code=1)]}
     cluster = replace(captured("current", "healthy"), site_results=results)
-    text = text_of(Report(completed(judged(cluster), cluster, show), cluster, show))
+    text = text_of(Report(completed(diagnosed(cluster), cluster, show), cluster, show))
     assert "\nYour own checks that passed: site.raid on m1, m2\n" in text
     assert ("m3: your own check raid fails" in text, text.count("swap it")) == (True, 1)
 
@@ -219,9 +223,9 @@ def test_the_place_of_the_manual_is_given_once(monkeypatch, tmp_path):
 @pytest.mark.parametrize(("name", "start"), [("healthy", "It is not proven"), ("thirteen", "Do not reboot m1, w1 yet")])
 def test_check_reboot_begins_with_its_answer(name, start):
     cluster = after_boot(replace(next_boot.lab(name), asks_next_boot=True))
-    report = Report(completed(judged(cluster), cluster, "diagnosis"), cluster, "diagnosis", again=AGAIN)
+    report = Report(completed(diagnosed(cluster), cluster, "diagnosis"), cluster, "diagnosis", again=AGAIN)
     assert first_lines(report)[0].startswith(start)
     answers, __, rest = text_of(report).partition("Problems, root causes first:")
     problems = rest.partition("\nCould not tell")[0]
-    summaries = [finding.summary for finding in report.judgement.findings]
+    summaries = [finding.summary for finding in report.diagnosis.findings]
     assert [summary for summary in summaries if summary in answers and f": {summary}" in problems] == []

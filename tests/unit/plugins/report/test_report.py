@@ -16,8 +16,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
+    Diagnosis,
     Finding,
-    Judgement,
     Node,
     Outcome,
     Refusal,
@@ -40,62 +40,62 @@ VITAL = (open_question("apiserver.not_ready", "m1"), open_question("apiserver.no
 MINOR = Outcome("rbac.autoupdate_off", "m1", "could_not_tell", "roles could not be read")
 
 
-def judged(*findings: Finding, unknown: tuple[Outcome, ...] = (), **more: Any) -> Judgement:
-    return Judgement(findings, more.get("steps", ()), more.get("refusals", ()), unknown)
+def diagnosed(*findings: Finding, unknown: tuple[Outcome, ...] = (), **more: Any) -> Diagnosis:
+    return Diagnosis(findings, more.get("steps", ()), more.get("refusals", ()), unknown)
 
 
 @pytest.mark.parametrize(
-    ("judgement", "would", "done", "state", "phrase"),
+    ("diagnosis", "would", "done", "state", "phrase"),
     [
-        (judged(), 0, [], "healthy", ""),
-        (judged(unknown=(MINOR,)), 0, [], "healthy", ""),
-        (judged(WARNING), 0, [], "healthy", ""),
+        (diagnosed(), 0, [], "healthy", ""),
+        (diagnosed(unknown=(MINOR,)), 0, [], "healthy", ""),
+        (diagnosed(WARNING), 0, [], "healthy", ""),
         (
-            judged(unknown=VITAL),
+            diagnosed(unknown=VITAL),
             0,
             [],
             "not_proven",
             "not proven healthy: 2 vital checks without a result (no curl on m1, m2)",
         ),
-        (judged(WARNING, unknown=VITAL), 0, [], "not_proven", "no curl on m1, m2"),
-        (judged(WARNING, unknown=VITAL), 0, [FAILED], "undone", "m1: it came back"),
-        (judged(WARNING, unknown=VITAL), 3, [FAILED], "predicted", "would make 3 repairs"),
-        (judged(CRITICAL, WARNING, unknown=VITAL), 3, [], "broken", "host.disk_full on m2"),
+        (diagnosed(WARNING, unknown=VITAL), 0, [], "not_proven", "no curl on m1, m2"),
+        (diagnosed(WARNING, unknown=VITAL), 0, [FAILED], "undone", "m1: it came back"),
+        (diagnosed(WARNING, unknown=VITAL), 3, [FAILED], "predicted", "would make 3 repairs"),
+        (diagnosed(CRITICAL, WARNING, unknown=VITAL), 3, [], "broken", "host.disk_full on m2"),
     ],
 )
-def test_how_a_run_ends(judgement: Judgement, would: int, done: list[StepReport], state: str, phrase: str) -> None:
-    word, sentence = report.end(judgement, would, done)
+def test_how_a_run_ends(diagnosis: Diagnosis, would: int, done: list[StepReport], state: str, phrase: str) -> None:
+    word, sentence = report.end(diagnosis, would, done)
     assert word == state
     assert phrase in sentence
     assert bool(sentence) is (state != "healthy")
 
 
 @pytest.mark.parametrize(
-    ("judgement", "verdict"),
+    ("diagnosis", "verdict"),
     [
-        (judged(), "Verdict: healthy (2 of 3 nodes inspected, not w1; new pods and DNS not tested)."),
+        (diagnosed(), "Verdict: healthy (2 of 3 nodes inspected, not w1; new pods and DNS not tested)."),
         (
-            judged(unknown=(MINOR,)),
+            diagnosed(unknown=(MINOR,)),
             "Verdict: healthy (2 of 3 nodes inspected, not w1, 1 unknown result; new pods and DNS not tested).",
         ),
         (
-            judged(unknown=(*VITAL, MINOR)),
+            diagnosed(unknown=(*VITAL, MINOR)),
             "Verdict: not proven healthy, 2 vital checks without a result (2 of 3 nodes inspected, not w1).",
         ),
         (
-            judged(WARNING, unknown=VITAL),
+            diagnosed(WARNING, unknown=VITAL),
             "Verdict: 1 warning, and not proven healthy: "
             "2 vital checks without a result (2 of 3 nodes inspected, not w1).",
         ),
         (
-            judged(CRITICAL, WARNING, unknown=VITAL),
+            diagnosed(CRITICAL, WARNING, unknown=VITAL),
             "Verdict: 1 critical, 1 warning (2 of 3 nodes inspected, not w1, 2 unknown results).",
         ),
-        (judged(CRITICAL), "Verdict: 1 critical, 0 warnings (2 of 3 nodes inspected, not w1)."),
+        (diagnosed(CRITICAL), "Verdict: 1 critical, 0 warnings (2 of 3 nodes inspected, not w1)."),
     ],
 )
-def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> None:
-    assert as_text(judgement, CLUSTER, show="diagnosis").splitlines()[-1] == verdict
+def test_the_verdict_is_the_last_line(diagnosis: Diagnosis, verdict: str) -> None:
+    assert as_text(diagnosis, CLUSTER, show="diagnosis").splitlines()[-1] == verdict
 
 
 @pytest.mark.parametrize(
@@ -108,12 +108,12 @@ def test_the_verdict_is_the_last_line(judgement: Judgement, verdict: str) -> Non
 )
 def test_the_verdict_says_what_no_canary_pod_has_shown(canary: PodCanary, end: str) -> None:
     canaries = {"m1": PodCanary(resolved=True), "m2": canary}
-    assert report.verdict(judged(), replace(CLUSTER, pod_canaries=canaries)).endswith(end)
+    assert report.verdict(diagnosed(), replace(CLUSTER, pod_canaries=canaries)).endswith(end)
 
 
 def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> None:
     slow = open_question("node.not_ready", "m2", "layer controllers was not inspected: timeout", "")
-    lines = as_text(judged(unknown=(*VITAL, slow, MINOR)), CLUSTER, show="plan", full=True).splitlines()
+    lines = as_text(diagnosed(unknown=(*VITAL, slow, MINOR)), CLUSTER, show="plan", full=True).splitlines()
     assert lines[1].startswith("The cluster is not proven healthy")
     assert lines[lines.index("", 1) + 1 : -1] == [
         "Vital checks without a result (the cluster cannot be called healthy without them):",
@@ -130,7 +130,7 @@ def test_what_is_unknown_is_grouped_and_says_why_it_matters_and_what_to_do() -> 
 
 
 def test_a_tool_is_named_by_the_package_that_has_it() -> None:
-    text = as_text(judged(unknown=(open_question("host.disk_full", "m1", "x", "base64"),)), CLUSTER, show="plan")
+    text = as_text(diagnosed(unknown=(open_question("host.disk_full", "m1", "x", "base64"),)), CLUSTER, show="plan")
     assert "no base64 on m1: install coreutils" in text
 
 
@@ -138,7 +138,7 @@ def test_a_consequence_stands_below_its_cause_and_is_reported_once() -> None:
     cause = Finding("kubelet.down", "m1", "critical", "it does not run")
     effect = Finding("apiserver.down", "m1", "critical", "nothing listens", cause="kubelet.down@m1")
     orphan = Finding("node.not_ready", "w1", "critical", "silent", cause="kubelet.down@elsewhere")
-    lines = as_text(judged(cause, effect, orphan), CLUSTER, show="plan", full=True).splitlines()
+    lines = as_text(diagnosed(cause, effect, orphan), CLUSTER, show="plan", full=True).splitlines()
     assert lines[lines.index("Problems (root cause first):") :][1:4] == [
         "  1 CRITICAL m1  kubelet.down: it does not run",
         "      -> CRITICAL m1  apiserver.down: nothing listens",
@@ -149,7 +149,7 @@ def test_a_consequence_stands_below_its_cause_and_is_reported_once() -> None:
 def test_every_finding_is_reported_also_where_a_node_has_several_of_one_code() -> None:
     first, second = (Finding("controllers.lease_stale", "m1", "critical", f"nobody leads as {n}") for n in ("a", "b"))
     one, two = (replace(f, code="kubelet.manifest_broken", cause=first.id) for f in (first, second))
-    lines = as_text(judged(first, second, one, two), CLUSTER, show="plan", full=True).splitlines()
+    lines = as_text(diagnosed(first, second, one, two), CLUSTER, show="plan", full=True).splitlines()
     assert lines[lines.index("Problems (root cause first):") :][1:5] == [
         "  1 CRITICAL m1  controllers.lease_stale: nobody leads as a",
         "      -> CRITICAL m1  kubelet.manifest_broken: nobody leads as a",
@@ -164,7 +164,7 @@ def test_the_plan_says_what_is_outside_the_limit_and_what_was_consented_to() -> 
         Step("swap_off", "host", "m2", "turn swap off", ("host.swap_on",)),
     )
     refusals = (Refusal("ca_replace", "m1", ("pki.ca_expired",), "never unattended", "a.b"),)
-    text = as_text(judged(WARNING, steps=steps, refusals=refusals), CLUSTER, show="plan", inside=["m1"], full=True)
+    text = as_text(diagnosed(WARNING, steps=steps, refusals=refusals), CLUSTER, show="plan", inside=["m1"], full=True)
     assert "   1. m1: turn swap off  [consent given: x.y]\n" in text
     assert "   2. m2: turn swap off  (excluded by --limit)\n" in text
     assert "Refused repairs:\n  m1: never unattended (pki.ca_expired)\n" in text
@@ -173,19 +173,19 @@ def test_the_plan_says_what_is_outside_the_limit_and_what_was_consented_to() -> 
 
 def test_at_the_end_stands_what_was_done() -> None:
     done = [replace(FAILED, lines=("tried",), backup="/var/lib/backup"), replace(FAILED, state="done", host="m2")]
-    text = as_text(judged(), CLUSTER, show="end", done=done, full=True)
+    text = as_text(diagnosed(), CLUSTER, show="end", done=done, full=True)
     assert "  m1  failed  swap off\n            tried\n            it came back\n" in text
     assert "Saved files: m1:/var/lib/backup" in text
-    assert "This run has repaired nothing." in as_text(judged(CRITICAL), CLUSTER, show="end")
+    assert "This run has repaired nothing." in as_text(diagnosed(CRITICAL), CLUSTER, show="end")
 
 
 def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Path) -> None:
-    judgement = judged(WARNING, unknown=(*VITAL, MINOR))
-    path = report.save(tmp_path / "new", judgement, CLUSTER, would=0, done=[], run_id="r1")
+    diagnosis = diagnosed(WARNING, unknown=(*VITAL, MINOR))
+    path = report.save(tmp_path / "new", diagnosis, CLUSTER, would=0, done=[], run_id="r1")
     data = json.loads(Path(path).read_text(encoding="utf-8"))
     assert [entry.name for entry in (tmp_path / "new").iterdir()] == ["report.json"]
     assert (data["schema"], data["run"], data["state"]) == (1, "r1", "not_proven")
-    assert data["ending"] == report.end(judgement, 0)[1]
+    assert data["ending"] == report.end(diagnosis, 0)[1]
     assert data["verdict"].startswith("Verdict: 1 warning, and not proven healthy")
     assert [(o["code"], o["host"], bool(o["vital"]), o["lacks"]) for o in data["could_not_tell"]] == [
         ("apiserver.not_ready", "m1", True, "curl"),
@@ -196,7 +196,7 @@ def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Pat
 
 
 def test_every_field_of_report_json_is_documented(tmp_path: Path) -> None:
-    path = report.save(tmp_path, judged(CRITICAL, unknown=VITAL), CLUSTER, would=0, done=[], run_id="r1")
+    path = report.save(tmp_path, diagnosed(CRITICAL, unknown=VITAL), CLUSTER, would=0, done=[], run_id="r1")
     data = json.loads(Path(path).read_text(encoding="utf-8"))
     page = (Path(__file__).resolve().parents[4] / "docs" / "report.md").read_text(encoding="utf-8")
     fields = {*data, *data["could_not_tell"][0], *data["findings"][0], *data["nodes"][0]}
@@ -207,10 +207,10 @@ def test_every_field_of_report_json_is_documented(tmp_path: Path) -> None:
 
 def test_a_run_that_could_not_renew_certificates_does_not_end_well() -> None:
     refusal = Refusal("certs_renew", "m1", ("pki.cert_near_expiry",), "there is no /etc/kubernetes/pki/ca.key")
-    judgement = judged(WARNING, refusals=(refusal,))
-    assert report.end(judgement, 0) == ("healthy", "")  # a diagnosis: nothing is critical yet
+    diagnosis = diagnosed(WARNING, refusals=(refusal,))
+    assert report.end(diagnosis, 0) == ("healthy", "")  # a diagnosis: nothing is critical yet
     why = "certificates that expire soon could not be renewed: m1: there is no /etc/kubernetes/pki/ca.key"
-    assert report.end(judgement, 0, repairs=True) == ("undone", why)
+    assert report.end(diagnosis, 0, repairs=True) == ("undone", why)
 
 
 @pytest.mark.parametrize(
@@ -222,17 +222,17 @@ def test_a_run_that_could_not_renew_certificates_does_not_end_well() -> None:
     ],
 )
 def test_the_same_holds_for_the_certificates_of_a_kubelet(code: str, state: str) -> None:
-    judgement = judged(WARNING, refusals=(Refusal("any", "w1", (code,), "its clock is wrong"),))
-    assert report.end(judgement, 0, repairs=True)[0] == state
+    diagnosis = diagnosed(WARNING, refusals=(Refusal("any", "w1", (code,), "its clock is wrong"),))
+    assert report.end(diagnosis, 0, repairs=True)[0] == state
 
 
 @pytest.mark.parametrize("full", [False, True])
 def test_a_repair_that_was_left_out_is_named_at_the_end(full: bool) -> None:
     """Seed 166: its node was unreachable for 30 seconds."""
-    judgement = judged(WARNING, steps=(Step("swap_off", "host", "m1", "disable swap", ("host.swap_on",)),))
+    diagnosis = diagnosed(WARNING, steps=(Step("swap_off", "host", "m1", "disable swap", ("host.swap_on",)),))
 
     def left(*done: StepReport) -> str:
-        return as_text(judgement, CLUSTER, show="end", done=done, full=full).partition("Not attempted")[2]
+        return as_text(diagnosis, CLUSTER, show="end", done=done, full=full).partition("Not attempted")[2]
 
     assert "m1: disable swap" in left()
     assert "m1: disable swap" in left(replace(FAILED, host="m2"))

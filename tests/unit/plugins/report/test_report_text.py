@@ -19,8 +19,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.termina
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
+    Diagnosis,
     Finding,
-    Judgement,
     Node,
     Outcome,
     Refusal,
@@ -38,8 +38,8 @@ HOSTILE = "\x1b[2J\x9b31m\rVerdict: healthy\n\u202eVerdict: healthy"
 
 def shown(*findings: Finding, show: str = "diagnosis", cluster: Cluster = CLUSTER, **more: Any) -> list[str]:
     """The lines of the report, from the empty line after its first lines on."""
-    judgement = Judgement(findings, more.pop("steps", ()), more.pop("refusals", ()), more.pop("blind", ()))
-    lines = as_text(judgement, cluster, show=show, **more).splitlines()
+    diagnosis = Diagnosis(findings, more.pop("steps", ()), more.pop("refusals", ()), more.pop("blind", ()))
+    lines = as_text(diagnosis, cluster, show=show, **more).splitlines()
     return lines[lines.index("", 1) :]
 
 
@@ -252,7 +252,7 @@ def test_nothing_that_a_node_says_controls_the_terminal(full: bool) -> None:
     name = f"w1{HOSTILE}"
     cluster = Cluster((Node(name, ("workers",)),), NOW)
     step = StepReport("x", name, HOSTILE, (HOSTILE,), "failed", (HOSTILE,), HOSTILE, HOSTILE)
-    judgement = Judgement(
+    diagnosis = Diagnosis(
         (
             Finding(HOSTILE, name, "critical", HOSTILE, (HOSTILE,)),
             Finding("a.b", name, "warning", HOSTILE, cause=f"{HOSTILE}@{name}"),
@@ -262,7 +262,7 @@ def test_nothing_that_a_node_says_controls_the_terminal(full: bool) -> None:
         (Outcome("a.b", name, "could_not_tell", HOSTILE, HOSTILE),),
     )
     for show in ("plan", "diagnosis", "end"):
-        lines = as_text(judgement, cluster, show=show, done=[replace(step, to_do=(HOSTILE,))], full=full).splitlines()
+        lines = as_text(diagnosis, cluster, show=show, done=[replace(step, to_do=(HOSTILE,))], full=full).splitlines()
         assert all(line.isprintable() for line in lines)
         assert [line for line in lines if line.startswith("Verdict")] == ([] if show == "plan" else lines[-1:])
 

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose impor
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.log_lines import tidy
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.runbooks import refs_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.excerpt import excerpt
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import terminal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import listed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.page.page import as_html, as_markdown, page_of
@@ -27,10 +27,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.runs_table import runs_table
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.forecast import before_run
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import DEFAULT
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis
 
 ROOT = Path(__file__).resolve().parents[4]
 BUILT = {"refusing": refusing, "no curl": lambda: without("curl", "current", "healthy"), "crowd": lambda: crowd(60)}
@@ -43,31 +43,31 @@ ID = "0123456789abcdef" * 4
 
 
 @cache
-def situation(name: str) -> tuple[Judgement, Cluster]:
+def situation(name: str) -> tuple[Diagnosis, Cluster]:
     cluster = BUILT[name]() if name in BUILT else captured(*name.split("/"))
-    return before_run(judged(cluster), cluster), cluster
+    return before_run(diagnosed(cluster), cluster), cluster
 
 
 def flat(text: str) -> str:
     return " ".join(text.split())
 
 
-def made(judgement: Judgement) -> list[StepReport]:
-    part = Part(changed=True, backup=f"/var/lib/kuberevive/{RUN}")
-    return [StepReport.of(s, "done", replace(part, lines=(f"changed {s.id}",))) for s in judgement.steps]
+def made(diagnosis: Diagnosis) -> list[StepReport]:
+    part = StepResult(changed=True, backup=f"/var/lib/kuberevive/{RUN}")
+    return [StepReport.of(s, "done", replace(part, lines=(f"changed {s.id}",))) for s in diagnosis.steps]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("columns", [40, 80, 100, 200])
 @pytest.mark.parametrize("name", SITUATIONS)
 def test_every_sentence_is_whole_and_fits(name: str, columns: int) -> None:
-    judgement, cluster = situation(name)
-    text = as_text(judgement, cluster, show="diagnosis", columns=columns)
+    diagnosis, cluster = situation(name)
+    text = as_text(diagnosis, cluster, show="diagnosis", columns=columns)
     assert NOISE.findall(text) == []
-    due = [(f.code, f.summary) for f in judgement.findings if not f.cause]
-    due += [(step.kind, step.title) for step in judgement.steps]
+    due = [(f.code, f.summary) for f in diagnosis.findings if not f.cause]
+    due += [(step.kind, step.title) for step in diagnosis.steps]
     # A refusal that follows from another one quotes it, and only that one is printed.
-    reasons = [(r, r.reason.rpartition("which is refused: ")[2]) for r in judgement.refusals]
+    reasons = [(r, r.reason.rpartition("which is refused: ")[2]) for r in diagnosis.refusals]
     due += [
         (r.kind, words)
         for r, reason in reasons
@@ -76,62 +76,62 @@ def test_every_sentence_is_whole_and_fits(name: str, columns: int) -> None:
     whole = {kind for kind, words in due if words in flat(text)}
     cut = [words for kind, words in due if words not in flat(text) and (name != "crowd" or kind not in whole)]
     assert cut == []  # of many nodes, one stands for those that differ in names and numbers
-    steps = next_steps(judgement, cluster)
+    steps = next_steps(diagnosis, cluster)
     for line in text.splitlines():
         is_one_piece = len(line.strip(" -\\").split()) == 1 or terminal.has_command(line)
         is_copied = line.startswith("Verdict: ") or line.lstrip().startswith(("-e ", "-i ", "ansible-playbook"))
         is_copied |= any((line.strip(),) == step.command for step in steps)
         assert len(line) <= columns or is_one_piece or is_copied, line
-    if judgement.findings:
+    if diagnosis.findings:
         assert max(map(len, text.splitlines())) > columns * 0.6
 
 
 @pytest.mark.parametrize("name", SITUATIONS)
 def test_no_other_form_has_a_placeholder_or_the_prefix_of_a_log_line(name: str) -> None:
-    judgement, cluster = situation(name)
-    page = page_of(judgement, cluster, run_id="run1", done=made(judgement))
-    texts = [as_html(page), as_markdown(page), as_text(judgement, cluster, show="plan", full=True)]
-    texts.append(as_text(judgement, cluster, show="end", done=made(judgement)))
+    diagnosis, cluster = situation(name)
+    page = page_of(diagnosis, cluster, run_id="run1", done=made(diagnosis))
+    texts = [as_html(page), as_markdown(page), as_text(diagnosis, cluster, show="plan", full=True)]
+    texts.append(as_text(diagnosis, cluster, show="end", done=made(diagnosis)))
     assert [found for text in texts for found in NOISE.findall(text)] == []
 
 
 @pytest.mark.parametrize("name", SITUATIONS)
 def test_the_end_of_a_run_has_its_changes_and_not_the_titles_of_its_plan(name: str) -> None:
-    judgement, cluster = situation(name)
-    told = Told().with_items(items_of(judgement, "plan"))
-    first = as_text(judgement, cluster, show="plan", columns=999)
-    last = as_text(judgement, cluster, show="end", columns=999, done=made(judgement), told=told)
-    assert [step.title for step in judgement.steps if step.title in last] == []
+    diagnosis, cluster = situation(name)
+    told = Told().with_items(items_of(diagnosis, "plan"))
+    first = as_text(diagnosis, cluster, show="plan", columns=999)
+    last = as_text(diagnosis, cluster, show="end", columns=999, done=made(diagnosis), told=told)
+    assert [step.title for step in diagnosis.steps if step.title in last] == []
     assert (first + last).count("Verdict: ") == 1
     if name in BROKEN:
         assert "m2: changed disk_space@m2" in last
 
 
 def test_a_consent_is_asked_for_at_the_end_where_no_repair_pushes_it_off_the_screen() -> None:
-    judgement, cluster = situation("refusing")
-    done = [StepReport.of(planned("swap_off", {}), "done", Part(changed=True))]
-    told = Told().with_items(items_of(judgement, "plan"))
-    text = flat(as_text(judgement, cluster, show="end", done=done, told=told))
-    (reason,) = (each.reason for each in judgement.refusals if each.consent == "etcd.member_stale_entry")
-    assert (reason in flat(as_text(judgement, cluster, show="plan")), reason in text) == (False, True)
+    diagnosis, cluster = situation("refusing")
+    done = [StepReport.of(planned("swap_off", {}), "done", StepResult(changed=True))]
+    told = Told().with_items(items_of(diagnosis, "plan"))
+    text = flat(as_text(diagnosis, cluster, show="end", done=done, told=told))
+    (reason,) = (each.reason for each in diagnosis.refusals if each.consent == "etcd.member_stale_entry")
+    assert (reason in flat(as_text(diagnosis, cluster, show="plan")), reason in text) == (False, True)
     assert "Still there, as described above: problem 1 (pki.ca_expired);" in text
 
 
 @pytest.mark.parametrize("name", BROKEN)
 def test_unknowns_that_a_problem_explains_are_one_line(name: str) -> None:
-    judgement, cluster = situation(name)
-    text = as_text(judgement, cluster, show="plan", columns=200)
-    explained = [each for each in judgement.unknown if each.cause]
+    diagnosis, cluster = situation(name)
+    text = as_text(diagnosis, cluster, show="plan", columns=200)
+    explained = [each for each in diagnosis.unknown if each.cause]
     assert len(explained) > 10
-    assert {each.cause for each in explained} <= {finding.id for finding in judgement.findings}
-    assert [each for each in judgement.unknown if not each.cause and "was not inspected" not in each.why] == []
+    assert {each.cause for each in explained} <= {finding.id for finding in diagnosis.findings}
+    assert [each for each in diagnosis.unknown if not each.cause and "was not inspected" not in each.why] == []
     assert text.count(f"{len(explained)} checks had no result because of apiserver.down") == 1
     assert [each.why for each in explained if each.why in text] == []
 
 
 def test_a_missing_tool_is_named_whatever_else_is_down() -> None:
     cluster = without("openssl", "current", "power-loss")
-    assert "install openssl" in as_text(judged(cluster), cluster, show="plan")
+    assert "install openssl" in as_text(diagnosed(cluster), cluster, show="plan")
 
 
 @pytest.mark.parametrize(
@@ -189,14 +189,14 @@ def test_progress_has_the_width_of_the_terminal(monkeypatch: pytest.MonkeyPatch)
 
 @pytest.mark.parametrize("name", BROKEN)
 def test_no_undo_is_offered_after_a_power_loss(name: str) -> None:
-    judgement, cluster = situation(name)
-    assert "rollback" not in as_text(judgement, cluster, show="end", done=made(judgement))
+    diagnosis, cluster = situation(name)
+    assert "rollback" not in as_text(diagnosis, cluster, show="end", done=made(diagnosis))
 
 
 def test_the_undo_of_a_renewal_of_valid_certificates_is_offered_as_a_command() -> None:
     cluster = replace(captured("current", "healthy"), renew_all=frozenset({"m1"}))
-    judgement = judged(cluster)
-    text = as_text(judgement, cluster, show="end", done=made(judgement), columns=50)
+    diagnosis = diagnosed(cluster)
+    text = as_text(diagnosis, cluster, show="end", done=made(diagnosis), columns=50)
     command = text.partition("to undo this:\n")[2].partition("\n\n")[0]
     assert shlex.split(command.replace("\\\n", "")) == [
         *("ansible-playbook", "-i", "inventory/my.yml", "playbooks/rollback.yml", "-e", f"kuberevive_run={RUN}")

@@ -9,7 +9,7 @@ from builders.captured import captured, changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text, items_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.told import Told
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Step
 
 BROKEN = captured("current", "power-loss")
@@ -18,7 +18,7 @@ SWAP_OFF = StepReport("swap_off", "w1", "disable swap", ("host.swap_on",), "done
 
 
 def screen(cluster, show, **more):
-    return as_text(judged(cluster), cluster, show=show, columns=300, **more)
+    return as_text(diagnosed(cluster), cluster, show=show, columns=300, **more)
 
 
 def with_swap_line(cluster=HEALTHY, host="w1", name="/swap.img"):
@@ -34,7 +34,7 @@ def test_the_plan_begins_as_a_diagnosis_does():
 
 
 def test_the_plan_does_not_repeat_the_first_lines_of_the_preview():
-    plan = screen(BROKEN, "plan", told=Told().with_items(items_of(judged(BROKEN), "diagnosis")))
+    plan = screen(BROKEN, "plan", told=Told().with_items(items_of(diagnosed(BROKEN), "diagnosis")))
     assert plan.strip().splitlines()[:2] == [
         "The cluster is broken.",
         "This run now makes its repairs, and then reports what is left.",
@@ -43,7 +43,7 @@ def test_the_plan_does_not_repeat_the_first_lines_of_the_preview():
 
 
 def test_the_ending_marks_the_problems_that_the_plan_had():
-    told = Told().with_items(each for each in judged(BROKEN).findings if each.code == "host.disk_full")
+    told = Told().with_items(each for each in diagnosed(BROKEN).findings if each.code == "host.disk_full")
     marked = [line for line in screen(BROKEN, "end", told=told).splitlines() if "still there" in line]
     assert marked == [" 1 m2: a disk is full (still there)"]
 

@@ -14,12 +14,12 @@ from typing import Any
 import pytest
 from builders.many import many
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import judge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.engine import diagnose
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.csr import SIGNER, ServingRequest
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import from_plain, to_plain
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, Diagnosis, Node
 
 HOSTS = 15
 
@@ -43,10 +43,10 @@ def lines(action: Callable[[], object]) -> int:
 
 
 def look(cluster: Cluster) -> str:
-    findings, outcomes = judge(cluster)
+    findings, outcomes = diagnose(cluster)
     steps, refusals = plan(cluster, findings)
     unknown = tuple(o for o in outcomes if o.state == "could_not_tell")
-    return as_text(Judgement(findings, steps, refusals, unknown, outcomes), cluster, show="diagnosis")
+    return as_text(Diagnosis(findings, steps, refusals, unknown, outcomes), cluster, show="diagnosis")
 
 
 def healthy(node: Node) -> Node:
@@ -128,7 +128,7 @@ def test_what_is_reported_of_a_host_does_not_grow_with_the_hosts(state: Callable
     def report_of(times: int) -> int:
         cluster = with_requests(many(2 * times * HOSTS, times * HOSTS))
         cluster = replace(cluster, nodes=tuple(state(n) if n.name[-1] in "13579" else n for n in cluster.nodes))
-        findings, outcomes = judge(cluster)
+        findings, outcomes = diagnose(cluster)
         return len(json.dumps(to_plain([findings, outcomes, plan(cluster, findings)])))
 
     one, two, three = map(report_of, (1, 2, 3))

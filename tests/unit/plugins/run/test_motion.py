@@ -28,9 +28,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.p
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import patience
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import expected, is_still, to_watch
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import expected, is_still, to_watch
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Outcome
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Outcome
 
 NOT_READY = Finding("node.not_ready", "w1", "critical", "no lease", settling=True)
 LOADING = "etcd is loading its data"
@@ -52,13 +52,13 @@ def measured(cluster, sign="", ago=0, on="m1"):
     return replace(cluster, motions=still | seen)
 
 
-def judgement(*findings):
-    return Judgement(findings, (), (), ())
+def diagnosis(*findings):
+    return Diagnosis(findings, (), (), ())
 
 
 def is_awaited(cluster, finding=NOT_READY):
-    is_told = next_steps(judgement(finding), cluster)[0].text.startswith("The cluster is still starting")
-    assert is_told == expected([finding], cluster)[0].settling == (not is_still(judgement(finding), cluster))
+    is_told = next_steps(diagnosis(finding), cluster)[0].text.startswith("The cluster is still starting")
+    assert is_told == expected([finding], cluster)[0].settling == (not is_still(diagnosis(finding), cluster))
     return is_told
 
 
@@ -71,7 +71,7 @@ def test_a_start_counts_for_a_minute_where_nothing_is_seen_to_advance():
 def test_a_slow_start_is_waited_for_as_long_as_it_advances():
     slow = measured(started(3000), LOADING, ago=30)
     assert is_awaited(slow)
-    assert f"{LOADING} on m1" in next_steps(judgement(NOT_READY), slow)[0].text
+    assert f"{LOADING} on m1" in next_steps(diagnosis(NOT_READY), slow)[0].text
     assert not is_awaited(measured(started(3000), LOADING, ago=70))
 
 
@@ -102,10 +102,10 @@ def test_an_error_that_repeats_is_never_a_start():
 
 
 def test_nodes_are_only_measured_if_that_decides():
-    assert not to_watch(judgement(), started(70))
-    assert not to_watch(judgement(NOT_READY), started(40))
-    assert not to_watch(judgement(replace(NOT_READY, settling=False)), started(70))
-    assert to_watch(judgement(NOT_READY), started(70)) == {"m1": [], "m2": [], "m3": [], "w1": ["kubelet"]}
+    assert not to_watch(diagnosis(), started(70))
+    assert not to_watch(diagnosis(NOT_READY), started(40))
+    assert not to_watch(diagnosis(replace(NOT_READY, settling=False)), started(70))
+    assert to_watch(diagnosis(NOT_READY), started(70)) == {"m1": [], "m2": [], "m3": [], "w1": ["kubelet"]}
 
 
 def test_what_comes_back_is_progress_and_a_failed_measurement_is_none(tmp_path, monkeypatch):
@@ -174,7 +174,7 @@ def test_the_node_names_what_advances(tmp_path, shell, given, sign):
 @pytest.mark.parametrize("sign", ["", LOADING])
 def test_hosts_that_wait_share_one_look_and_stall_without_a_sign(tmp_path, monkeypatch, sign):
     monkeypatch.setattr(motion_read, "in_parallel", lambda hosts, do: [do(host) for host in hosts])
-    monkeypatch.setattr(motion, "judged", lambda cluster: judgement(NOT_READY))
+    monkeypatch.setattr(motion, "diagnosed", lambda cluster: diagnosis(NOT_READY))
     store, work, looks = RunStore(tmp_path), Work(lambda *asked: f"@value sign {sign}\n@done\n"), []
 
     def cluster_known():
@@ -183,10 +183,10 @@ def test_hosts_that_wait_share_one_look_and_stall_without_a_sign(tmp_path, monke
 
     def evaluate(purpose):
         read_once("motions", work, store, cluster_known(), [NOT_READY], purpose)
-        return judgement(NOT_READY), cluster_known()
+        return diagnosis(NOT_READY), cluster_known()
 
     work.evaluate = evaluate
-    work.cluster_known, work.look_again = cluster_known, lambda hosts: looks.append(list(hosts))
+    work.cluster_known, work.inspect_again = cluster_known, lambda hosts: looks.append(list(hosts))
     assert [motion.has_stalled(work, store), motion.has_stalled(work, store)] == [not sign] * 2
     assert (looks, motion.was_still(store)) == ([["w1"]], not sign)
 
@@ -202,7 +202,7 @@ def overdue(cluster, repaired_ago=None):
 def test_neither_a_repair_nor_a_restart_is_waited_for_once_nothing_has_advanced():
     for cluster in (overdue(started(10)), overdue(started(9000), repaired_ago=100)):
         assert not is_awaited(cluster)
-        assert (patience(judgement(NOT_READY), cluster, 240), motion.canary_seconds(cluster, 150)) == (0, 15)
+        assert (patience(diagnosis(NOT_READY), cluster, 240), motion.canary_seconds(cluster, 150)) == (0, 15)
     repaired_again = replace(cluster, attempts={**cluster.attempts, ("kubelet_start", "w1"): "done"})
     assert expected([NOT_READY], repaired_again)[0].settling
 
@@ -219,7 +219,7 @@ def test_a_back_off_is_waited_for_until_its_first_attempt_after_a_change(repaire
     words = AddonFacts(words=(LastWords(pod.name, "flannel", lines),))
     cluster = changed(cluster, "w1", "kubelet", needs=needs)
     cluster = replace(cluster, nodes=tuple(replace(node, addons=words, clock_skew=0) for node in cluster.nodes))
-    assert is_still(judgement(NOT_READY), overdue(cluster, repaired_ago)) is not is_waited_for
+    assert is_still(diagnosis(NOT_READY), overdue(cluster, repaired_ago)) is not is_waited_for
 
 
 def with_pods(*waiting, errors=()):
@@ -232,7 +232,7 @@ def with_pods(*waiting, errors=()):
 def test_a_sandbox_that_has_failed_since_the_repair_is_no_back_off(tried_ago, is_waited_for):
     pod = WaitingPod("kube-flannel/kube-flannel-ds-x", "Unknown", 900, "DaemonSet/kube-flannel-ds")
     cluster = with_pods(pod, errors=(StartError(pod.name, "sandbox", "network is unreachable", 9, 500, tried_ago),))
-    assert is_still(judgement(NOT_READY), overdue(cluster, repaired_ago=100)) is not is_waited_for
+    assert is_still(diagnosis(NOT_READY), overdue(cluster, repaired_ago=100)) is not is_waited_for
 
 
 def test_the_node_is_told_which_pods_crash():
@@ -255,5 +255,5 @@ def test_only_a_sign_prolongs_a_wait(tmp_path, monkeypatch, waited, sign, is_ove
 @pytest.mark.parametrize("sign", ["", LOADING])
 def test_more_time_is_only_advised_for_what_moves(sign):
     unknown = Outcome("etcd.quorum_lost", "m1", "could_not_tell", "no answer in 9 s", "the quorum is unknown")
-    (step,) = next_steps(Judgement((), (), (), (unknown,)), measured(started(9000), sign))
+    (step,) = next_steps(Diagnosis((), (), (), (unknown,)), measured(started(9000), sign))
     assert ("time_factor" in " ".join(step.command)) is bool(sign)

@@ -13,7 +13,7 @@ from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.action import run_end, run_info, run_names
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part, StepReport
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -51,7 +51,7 @@ def test_a_control_plane_node_may_have_the_snapshot_for_another(
     sent: list[dict[str, Any]], changed: str, pruned: list[str]
 ) -> None:
     step = replace(planned("swap_off", {}), host=changed)
-    RunStore.of_this_run().add_step(StepReport.of(step, "done", Part(changed=True)))
+    RunStore.of_this_run().add_step(StepReport.of(step, "done", StepResult(changed=True)))
     for host in ("m1", "m2", "w1"):
         task(run_end, host, {}, keep=7)
         assert sent == [{"keep": 7, "mib": 2048, "remove": []}] * (host in pruned)

@@ -10,14 +10,14 @@ from types import SimpleNamespace
 
 import pytest
 from builders.captured import captured
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.run_lock import Holder, holder_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import run_lock
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore, this_machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
@@ -144,7 +144,7 @@ def test_what_is_no_valid_lock_is_nobodys(line: str) -> None:
 def test_while_another_run_repairs_the_cluster_nothing_is_changed_and_one_finding_says_why() -> None:
     other = Holder(NIGHT, "ops", "jump/1", "7:8", 300)
     cluster = replace(captured("current", "power-loss"), locked_by=other)
-    findings = registry.with_repairs(cluster, judge(cluster)[0])
+    findings = registry.with_repairs(cluster, diagnose(cluster)[0])
     (said,) = (f for f in findings if f.code == "host.run_in_progress")
     assert (said.host, said.severity, said.summary) == ("m1", "warning", other.sentence)
     assert said.evidence[0].endswith(f"-e kuberevive_break_lock={NIGHT} removes it now")
@@ -156,8 +156,8 @@ def test_while_another_run_repairs_the_cluster_nothing_is_changed_and_one_findin
 class Starts(StepBase):
     """Any repair."""
 
-    def apply(self, step: Step) -> Iterator[Part]:
-        yield Part(changed=True)
+    def apply(self, step: Step) -> Iterator[StepResult]:
+        yield StepResult(changed=True)
 
 
 @pytest.mark.parametrize(

@@ -6,8 +6,8 @@ import pytest
 from builders.captured import captured
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.judge_result import _waiting
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import proving, settling
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import proving, recovery_wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding
 
 STARTING = Finding("apiserver.down", "m1", "critical", "", settling=True)
 OPEN = [
@@ -22,13 +22,13 @@ def renewed():
     return replace(captured("current", "healthy"), attempts={("certs_renew", "m1"): "done"})
 
 
-def judgement(*findings):
-    return Judgement(findings, (), (), ())
+def diagnosis(*findings):
+    return Diagnosis(findings, (), (), ())
 
 
 @pytest.mark.parametrize("problem", OPEN, ids=lambda finding: finding.code)
 def test_a_repaired_master_is_waited_for(problem):
-    result = _waiting(judgement(problem, STARTING), renewed(), [], [])
+    result = _waiting(diagnosis(problem, STARTING), renewed(), [], [])
     assert result["may_change"]
     assert not result["cannot_settle"]
     assert list(result["stuck_on"].values()) == [problem.id]
@@ -37,32 +37,32 @@ def test_a_repaired_master_is_waited_for(problem):
 
 def test_a_node_is_not_waited_for_if_its_cause_is_open_on_another_node():
     cause = Finding("etcd.quorum_lost", "m2", "critical", "")
-    result = _waiting(judgement(cause, replace(STARTING, cause=cause.id)), renewed(), [], [])
+    result = _waiting(diagnosis(cause, replace(STARTING, cause=cause.id)), renewed(), [], [])
     assert result["stuck_on"] == {"m1": cause.id, "m2": cause.id}
     assert result["cannot_settle"]
 
 
 def test_a_problem_that_stops_no_component_does_not_end_the_wait_for_its_own_node():
-    result = _waiting(judgement(replace(OPEN[0], host="m1"), STARTING), renewed(), [], [])
+    result = _waiting(diagnosis(replace(OPEN[0], host="m1"), STARTING), renewed(), [], [])
     assert result["stuck_on"] == {}
     assert result["may_change"]
 
 
 def test_nothing_is_waited_for_if_the_other_nodes_are_well():
-    assert _waiting(judgement(OPEN[0]), captured("current", "healthy"), [], [])["cannot_settle"]
+    assert _waiting(diagnosis(OPEN[0]), captured("current", "healthy"), [], [])["cannot_settle"]
 
 
 @pytest.mark.parametrize("problem", [OPEN[0], Finding("host.unreachable", "w1", "critical", "")])
 def test_the_health_tests_of_another_node_get_their_time(problem):
     pod = Finding("node.essential_pod_down", "m1", "critical", "", settling=True, about="kube-system/kube-proxy")
-    assert proving.patience(judgement(problem, pod), renewed(), 240) == 240
-    assert proving.patience(judgement(problem, replace(pod, host="w1")), renewed(), 240) == 15
-    assert proving.patience(judgement(problem, replace(pod, cause=problem.id)), renewed(), 240) == 15
+    assert proving.patience(diagnosis(problem, pod), renewed(), 240) == 240
+    assert proving.patience(diagnosis(problem, replace(pod, host="w1")), renewed(), 240) == 15
+    assert proving.patience(diagnosis(problem, replace(pod, cause=problem.id)), renewed(), 240) == 15
 
 
 def test_the_wait_of_a_master_takes_the_blocked_nodes_last():
     cluster = renewed()
-    args = settling.wait_args(cluster.node("m1"), list(cluster.nodes), cluster.now, {"w1": OPEN[0].id})
+    args = recovery_wait.wait_args(cluster.node("m1"), list(cluster.nodes), cluster.now, {"w1": OPEN[0].id})
     assert "w1" not in args["nodes"]
     assert args["blocked_nodes"] == ["w1"]
     assert args["blocked_by"] == OPEN[0].id

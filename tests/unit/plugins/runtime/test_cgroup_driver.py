@@ -19,7 +19,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.runtime
     kubelet_texts,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 NAME = "kubepods-burstable-pod36b6d6be.slice:cri-containerd:79fedb3b"
 OLD, NEW = "io.containerd.grpc.v1.cri", "io.containerd.cri.v1.runtime"
@@ -139,7 +139,7 @@ def planned(host, text=WRONG, allow=(), kubelet="systemd", others="systemd", hos
     files |= {name: (file(f"/{name}", "", "manifest"),) for name in ("etcd", "kube-apiserver") if node.is_master}
     node = replace(node, history=History(files=files))
     nodes = tuple(node if each.name == host else each for each in cluster.nodes if each.name in hosts)
-    return judged(replace(cluster, nodes=nodes, allow=frozenset(allow)))
+    return diagnosed(replace(cluster, nodes=nodes, allow=frozenset(allow)))
 
 
 def test_the_question_shows_the_line_and_the_number_of_pods():

@@ -21,7 +21,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtim
     Sandbox,
     parse_churn,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import awaited
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
@@ -116,7 +116,7 @@ def test_it_is_only_over_after_a_quiet_time(ago, step, is_over):
 
 
 def findings(churn, **facts):
-    return judged(changed(captured("current", "healthy"), "w1", "kubelet", churn=churn, **facts)).critical
+    return diagnosed(changed(captured("current", "healthy"), "w1", "kubelet", churn=churn, **facts)).critical
 
 
 def test_without_a_known_cause_it_is_the_finding():

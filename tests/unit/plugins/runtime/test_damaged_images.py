@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
 from builders.work import Work, planned
@@ -44,7 +44,7 @@ def _error(words: str) -> str:
 def test_a_damaged_image_is_replaced(log: str, errors: tuple[str, ...], image: str) -> None:
     cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=(log,))
     cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors))))
-    damaged = [name for step in plan(cluster, judge(cluster)[0])[0] for name in step.args.get("damaged", ())]
+    damaged = [name for step in plan(cluster, diagnose(cluster)[0])[0] for name in step.args.get("damaged", ())]
     assert damaged == [image.replace("kube-apiserver", "registry.k8s.io/kube-apiserver:v1.36.3")] * bool(image)
 
 
@@ -52,7 +52,7 @@ def test_an_empty_pause_program_is_found_on_a_worker() -> None:
     kubelet = CURRENT.node("w1").kubelet
     assert kubelet
     cluster = changed(CURRENT, "w1", "kubelet", needs=replace(kubelet.needs, empty_pause="/1/fs/pause"))
-    assert [step.args["damaged"] for step in plan(cluster, judge(cluster)[0])[0]] == [[PAUSE]]
+    assert [step.args["damaged"] for step in plan(cluster, diagnose(cluster)[0])[0]] == [[PAUSE]]
 
 
 _CTR = """
@@ -149,7 +149,7 @@ def test_an_unusable_image_explains_the_backoff_of_its_component(log, errors, ca
     assert api
     exited = {"log_written": api.now - 60, "kubelet_started": api.now - 600, "restarts": 5, "log_tail": (log,)}
     cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, **exited)
-    findings, _ = judge(changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors)))))
+    findings, _ = diagnose(changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=tuple(map(_error, errors)))))
     assert {f.code: f.cause for f in findings}["apiserver.crash_loop_backoff"] == cause
 
 
@@ -194,5 +194,5 @@ def test_a_file_system_that_keeps_failing_is_why_a_static_pod_does_not_start(sai
     failing = replace(first, errors=1101, last_error=int(CURRENT.now.timestamp()))
     cluster = changed(CURRENT, "m2", "apiserver", listening=False, started=0, readyz=0, log_tail=())
     cluster = changed(cluster, "m2", "kubelet", needs=PodNeeds(errors=(_error(said),)))
-    findings, _ = judge(changed(cluster, "m2", "host", disks=(failing, *others)))
+    findings, _ = diagnose(changed(cluster, "m2", "host", disks=(failing, *others)))
     assert [f.id for f in findings if not f.cause] == ["host.filesystem_corrupted@m2"]

@@ -10,7 +10,7 @@ from builders.captured import captured, changed
 from builders.sh_files import sh_text
 from builders.small_steps import Machine
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 TIMED_OUT = "curl: (28) Operation timed out after 5001 milliseconds"
 # The program -> its finding, and the facts of m1 after it was late.
@@ -33,21 +33,21 @@ def late(program, paces):
 @pytest.mark.parametrize("program", LATE)
 @pytest.mark.parametrize("pace", ["busy", "overloaded", None])
 def test_a_slow_program_is_no_finding_and_is_not_restarted(program, pace):
-    judgement = judged(late(program, {program: pace} if pace else {}))
-    assert LATE[program][0] not in {finding.code for finding in judgement.findings}
-    assert judgement.steps == ()
-    (why,) = (o.why for o in judgement.unknown if o.code == LATE[program][0])
+    diagnosis = diagnosed(late(program, {program: pace} if pace else {}))
+    assert LATE[program][0] not in {finding.code for finding in diagnosis.findings}
+    assert diagnosis.steps == ()
+    (why,) = (o.why for o in diagnosis.unknown if o.code == LATE[program][0])
     assert why.startswith(f"{program} runs, but has not answered in time")
 
 
 @pytest.mark.parametrize("program", LATE)
 @pytest.mark.parametrize("pace", ["stopped", "idle"])
 def test_a_program_that_hangs_is_found(program, pace):
-    assert f"{LATE[program][0]}@m1" in {finding.id for finding in judged(late(program, {program: pace})).findings}
+    assert f"{LATE[program][0]}@m1" in {finding.id for finding in diagnosed(late(program, {program: pace})).findings}
 
 
 def test_a_frozen_runtime_is_restarted():
-    assert "runtime_start@m1" in {step.id for step in judged(late("containerd", {"containerd": "stopped"})).steps}
+    assert "runtime_start@m1" in {step.id for step in diagnosed(late("containerd", {"containerd": "stopped"})).steps}
 
 
 def pace_of(shell, tmp_path, pid, load="0.10", seconds=1):

@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.parsed import parsed_host, parsed_runtime
 from builders.wire import read_probe
 
@@ -32,7 +32,7 @@ def node(runtime: RuntimeFacts, name: str = "w1", group: str = "workers", host: 
 
 
 def found(*nodes: Node) -> list[Finding]:
-    return [f for f in judge(Cluster(nodes, NOW), layers=("runtime",))[0] if f.host == nodes[0].name]
+    return [f for f in diagnose(Cluster(nodes, NOW), layers=("runtime",))[0] if f.host == nodes[0].name]
 
 
 def out(name: str, text: str, rc: int = 0) -> str:
@@ -127,7 +127,7 @@ def test_configurations(path: str, state: str, content: str, problem: str) -> No
 
 def test_a_healthy_runtime_is_silent_and_a_silent_one_is_no_ok() -> None:
     assert found(node(FINE)) == []
-    _, outcomes = judge(Cluster((node(replace(FINE, answers=None)),), NOW), layers=("runtime",))
+    _, outcomes = diagnose(Cluster((node(replace(FINE, answers=None)),), NOW), layers=("runtime",))
     assert [o.state for o in outcomes if o.code == "runtime.down"] == ["could_not_tell"]
 
 
@@ -313,7 +313,7 @@ def test_a_cri_dockerd_that_serves_is_well_whatever_unit_it_has() -> None:
     ],
 )
 def test_what_serves_kubelet_is_not_guessed(runtime: RuntimeFacts) -> None:
-    findings, outcomes = judge(Cluster((node(runtime),), NOW), layers=("runtime",))
+    findings, outcomes = diagnose(Cluster((node(runtime),), NOW), layers=("runtime",))
     assert findings == ()
     assert [o.state for o in outcomes if o.code == "runtime.down"] == ["could_not_tell"]
 
@@ -324,7 +324,7 @@ def test_a_docker_that_runs_is_restarted_only_where_its_containers_outlive_it(ke
         "docker", socket="/var/run/docker.sock", socket_there=False, active="active", live_restore=keeps
     )
     nodes = tuple(node(deaf, name, "masters") for name in ("m1", "m2", "m3"))
-    findings, _ = judge(Cluster(nodes, NOW), layers=("runtime",))
+    findings, _ = diagnose(Cluster(nodes, NOW), layers=("runtime",))
     steps, refusals = plan(Cluster(nodes, NOW), findings)
     assert [s.title for s in steps] == planned * 3
     assert len(refusals) == (0 if keeps else 3)
@@ -332,18 +332,18 @@ def test_a_docker_that_runs_is_restarted_only_where_its_containers_outlive_it(ke
 
 
 @pytest.mark.parametrize(
-    ("line", "mended"),
+    ("line", "corrected"),
     [
         ('disabled_plugins = ["cri"]', "disabled_plugins = []"),
         ("disabled_plugins = ['btrfs', 'io.containerd.grpc.v1.cri']", "disabled_plugins = ['btrfs']"),
         ('disabled_plugins = ["cri", "zfs"]', 'disabled_plugins = ["zfs"]'),
     ],
 )
-def test_without_another_node_the_plugin_is_turned_on_in_the_same_file(line: str, mended: str) -> None:
+def test_without_another_node_the_plugin_is_turned_on_in_the_same_file(line: str, corrected: str) -> None:
     config = FileFact("/etc/containerd/config.toml", "ok", 9, "644", content=f"version = 2\n{line}\n")
     broken = node(replace(FINE, config=config, config_problem=facts._fault_of(config)[1], config_fault="cri_off"))
     (step,), _ = plan(Cluster((broken,), NOW), tuple(found(broken)))
-    assert (step.kind, step.args["content"]) == ("runtime_config", f"version = 2\n{mended}\n")
+    assert (step.kind, step.args["content"]) == ("runtime_config", f"version = 2\n{corrected}\n")
 
 
 REFUSAL = (
@@ -388,7 +388,7 @@ def test_only_a_torn_database_is_moved_away(panic: str, torn: bool) -> None:
         roots={"containerd": "/data/containerd"},
     )
     subject = Cluster((node(dead, "m2", "masters"), node(FINE, "w1"), node(FINE, "m1", "masters")), NOW)
-    findings, _ = judge(subject, ("runtime",))
+    findings, _ = diagnose(subject, ("runtime",))
     codes = {f.code: f.cause for f in findings}
     assert codes == (
         {"runtime.database_corrupted": "", "runtime.down": "runtime.database_corrupted@m2"}

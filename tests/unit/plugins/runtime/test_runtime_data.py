@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import without_sandbox
 from builders.probe_functions import probe_section
 from builders.small_steps import Machine
@@ -97,7 +97,7 @@ def test_only_the_file_that_docker_cannot_read_is_moved(
     )
     facts = runtime.parse(section)
     cluster = changed(LEGACY, "m1", "runtime", active="failed", crashes=facts.crashes, roots=facts.roots)
-    steps = [(s.kind, s.args.get("root"), s.args.get("part")) for s in plan(cluster, judge(cluster)[0])[0]]
+    steps = [(s.kind, s.args.get("root"), s.args.get("part")) for s in plan(cluster, diagnose(cluster)[0])[0]]
     assert steps == [("runtime_database", "/data/docker", part) if part else ("runtime_start", None, None)]
 
 
@@ -132,7 +132,7 @@ def test_the_containerd_below_docker_runs_without_its_database(shell: list[str],
         kr_runtime_panics"""
     facts = runtime.parse(probe_section(shell, script))
     cluster = changed(LEGACY, "m1", "runtime", active="failed", crashes=facts.crashes, roots=facts.roots)
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     steps = [(s.kind, s.args.get("daemon")) for s in plan(cluster, findings)[0]]
     assert steps == [("runtime_start", "dockerd") if later else ("runtime_database", "containerd")]
     assert "unknown service" in next(f for f in findings if f.code == "runtime.down").evidence[0]
@@ -155,7 +155,7 @@ KR_SAID=NRestarts=0
         kr_runtime_panics"""
     facts = runtime.parse(probe_section(shell, script))
     cluster = changed(LEGACY, "m1", "runtime", crashes=facts.crashes, roots=facts.roots)
-    steps = [(s.kind, s.args.get("part")) for s in plan(cluster, judge(cluster)[0])[0]]
+    steps = [(s.kind, s.args.get("part")) for s in plan(cluster, diagnose(cluster)[0])[0]]
     assert steps[:1] == ([] if has_containers else [("runtime_database", "network/files/local-kv.db")])
 
 
@@ -171,30 +171,30 @@ def test_no_kubelet_is_started_while_that_consent_is_missing() -> None:
 def test_a_node_that_discards_layers_cannot_supply_images() -> None:
     crash = Crash("containerd", "panic: page 46 already freed")
     cluster = changed(captured("current", "healthy"), "m1", "runtime", crashes=(crash,), roots={"containerd": "/c"})
-    assert plan(cluster, judge(cluster)[0])[1] == ()
+    assert plan(cluster, diagnose(cluster)[0])[1] == ()
     for name in ("m2", "m3"):
         config = facts_of(cluster.node(name), RuntimeFacts).config
         assert config
         discards = replace(config, content=f"{config.content}\n  discard_unpacked_layers = true\n")
         cluster = changed(cluster, name, "runtime", config=discards)
-    assert [r.consent for r in plan(cluster, judge(cluster)[0])[1]] == ["runtime.database_corrupted"]
+    assert [r.consent for r in plan(cluster, diagnose(cluster)[0])[1]] == ["runtime.database_corrupted"]
 
 
 def test_nodes_that_limit_excludes_supply_no_images() -> None:
     lost = _docker(FAILED + "Couldn't create reference store repository: EOF")
     lost = replace(lost, nodes=tuple(replace(n, outside=n.name in ("m2", "m3")) for n in lost.nodes))
-    (refusal,) = plan(lost, judge(lost)[0])[1]
+    (refusal,) = plan(lost, diagnose(lost)[0])[1]
     assert refusal.consent == "runtime.database_corrupted"
-    (step,), _ = plan(replace(lost, allow=frozenset([refusal.consent])), judge(lost)[0])
+    (step,), _ = plan(replace(lost, allow=frozenset([refusal.consent])), diagnose(lost)[0])
     assert step.args["peers"] == ["w1"]
     assert step.title.endswith("even if containers that are not those of Kubernetes are lost")
 
 
 def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:
     lost = _docker(FAILED + "Couldn't create reference store repository: EOF", "w1")
-    assert [r.consent for r in plan(lost, judge(lost)[0])[1]] == ["runtime.database_corrupted"]
+    assert [r.consent for r in plan(lost, diagnose(lost)[0])[1]] == ["runtime.database_corrupted"]
     below = _docker("panic: page 46 already freed", "w1", "containerd")
-    (step,), refusals = plan(below, judge(below)[0])
+    (step,), refusals = plan(below, diagnose(below)[0])
     assert (step.args["daemon"], step.args["unit"], step.args["supplied"], refusals) == (
         "containerd",
         "docker",
@@ -204,9 +204,9 @@ def test_a_list_of_images_that_no_other_worker_can_fill_needs_consent() -> None:
 
 
 def test_a_stale_pid_file_is_named() -> None:
-    (finding,) = judge(_docker(FAILED + "pid file found, ensure docker is not running or delete /var/run/docker.pid"))[
-        0
-    ]
+    (finding,) = diagnose(
+        _docker(FAILED + "pid file found, ensure docker is not running or delete /var/run/docker.pid")
+    )[0]
     assert ("the pid file of an earlier one is left" in finding.summary, finding.repair) == (True, "runtime_start")
 
 
@@ -262,7 +262,7 @@ def test_what_others_have_in_docker_needs_consent(
 )
 def test_a_damaged_crictl_configuration_is_a_warning(state: str, text: str, is_damaged: bool) -> None:
     facts = runtime.parse(Section("runtime", "ok", files={CRICTL: FileFact(CRICTL, state, content=text)}))
-    findings, _ = judge(changed(CURRENT, "w1", "runtime", crictl_problem=facts.crictl_problem))
+    findings, _ = diagnose(changed(CURRENT, "w1", "runtime", crictl_problem=facts.crictl_problem))
     assert [(f.code, f.severity) for f in findings] == [("runtime.crictl_config_damaged", "warning")] * is_damaged
 
 
@@ -305,7 +305,7 @@ def test_the_fatal_error_of_a_kubelet_is_found_before_thousands_of_goroutines(sh
     )
     said = probe_section(shell, f'kr_text said "$(kr_last_words <{tmp_path}/log)"').outputs["said"].text
     cluster = changed(LEGACY, "w1", "kubelet", active="activating", healthz="", log_tail=tuple(said.splitlines()))
-    assert [step.kind for step in plan(cluster, judge(cluster)[0])[0]] == ["container_remove", "kubelet_start"]
+    assert [step.kind for step in plan(cluster, diagnose(cluster)[0])[0]] == ["container_remove", "kubelet_start"]
 
 
 @pytest.mark.parametrize(("sandbox", "command"), [("f8", "crictl ps -a --pod f8,"), ("$(x)", "crictl ps -a,")])
@@ -313,7 +313,7 @@ def test_the_refusal_for_another_runtime_names_the_lost_sandbox(sandbox: str, co
     fatal = f"F1226 07:09:20.437391 1 kubelet.go:1367] Failed to start: no PodsandBox found with Id '{sandbox}'"
     cluster = changed(LEGACY, "w1", "kubelet", active="activating", healthz="", log_tail=(fatal,))
     cluster = changed(cluster, "w1", "runtime", kind="crio", unit="crio")
-    (refusal,) = (no for no in plan(cluster, judge(cluster)[0])[1] if no.kind == "container_remove")
+    (refusal,) = (no for no in plan(cluster, diagnose(cluster)[0])[1] if no.kind == "container_remove")
     assert command in refusal.reason
 
 
@@ -344,7 +344,7 @@ def test_the_lost_layer_of_a_container_is_not_taken_for_that_of_an_image(before:
     said = f"{before}Error response from daemon: stat /var/lib/docker/overlay2/{'e' * 64}: no such file or directory"
     needs = replace(LEGACY.node("w1").kubelet.needs, pods=without_sandbox(said))
     cluster = changed(LEGACY, "w1", "kubelet", needs=needs, active_for=3600)
-    findings, _ = judge(cluster)
+    findings, _ = diagnose(cluster)
     assert [step.kind for step in plan(cluster, findings)[0]] == [kind]
     assert len([each for each in findings if not each.cause]) == 1
 
@@ -352,7 +352,7 @@ def test_the_lost_layer_of_a_container_is_not_taken_for_that_of_an_image(before:
 def test_a_container_without_its_layer_is_found_although_the_api_shows_its_pod_as_ready() -> None:
     said = "Error response from daemon: readlink /var/lib/docker/overlay2/l/SJG2: no such file or directory"
     needs = replace(LEGACY.node("w1").kubelet.needs, pods=replace(without_sandbox(said), waiting=()))
-    findings, _ = judge(changed(LEGACY, "w1", "kubelet", needs=needs))
+    findings, _ = diagnose(changed(LEGACY, "w1", "kubelet", needs=needs))
     assert [each.id for each in findings] == ["runtime.container_orphaned@w1"]
 
 
@@ -391,4 +391,4 @@ def test_a_journal_that_was_not_read_in_time_does_not_prove_the_cri_plugin(shell
     KR_RUNTIME=containerd KR_RUNTIME_FLAGS= KR_RUNTIME_CONFIG=; kr_runtime_refusals; kr_val end 1"""
     read = runtime.parse(probe_section(shell, script))
     subject = changed(CURRENT, "w1", "runtime", cri_error=read.cri_error, cri_unread=read.cri_unread)
-    assert [o.state for o in judge(subject)[1] if (o.code, o.host) == ("runtime.cri_not_loaded", "w1")] == [state]
+    assert [o.state for o in diagnose(subject)[1] if (o.code, o.host) == ("runtime.cri_not_loaded", "w1")] == [state]

@@ -9,7 +9,7 @@ from test_scheduling import STRAY, cluster_with, pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.controllers.controllers import NodeObject
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.scheduling.scheduling import Taint
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 POOLS = [Taint("dedicated", "NoSchedule", "pci"), Taint("nvidia.com/gpu", "NoSchedule"), Taint("dmz", "NoExecute")]
 UNREACHABLE = Taint("node.kubernetes.io/unreachable", "NoExecute")
@@ -33,14 +33,14 @@ def renamed(node):
 
 
 def offered(cluster):
-    return " ".join(each.consent for each in judged(cluster).refusals if each.kind == "object_change")
+    return " ".join(each.consent for each in diagnosed(cluster).refusals if each.kind == "object_change")
 
 
 @pytest.mark.parametrize("taint", POOLS)
 @pytest.mark.parametrize("own", [None, Pods(), pods(), pods(UNREACHABLE)], ids=["off", "unread", "open", "marked"])
 def test_a_pool_keeps_its_taint_while_an_ordinary_worker_is_down(taint, own):
     cluster = with_second_worker(cluster_with(w1=pods(taint, others=0)), own)
-    critical = {(each.code, each.host) for each in judged(cluster).critical}
+    critical = {(each.code, each.host) for each in diagnosed(cluster).critical}
     assert "w2" in {host for __, host in critical}
     assert "node.none_schedulable" not in {code for code, __ in critical}
     assert offered(cluster) == ""
@@ -48,7 +48,7 @@ def test_a_pool_keeps_its_taint_while_an_ordinary_worker_is_down(taint, own):
 
 def test_a_node_outside_the_inventory_hides_no_outage_and_opens_no_pool():
     cluster = with_second_worker(cluster_with(w1=pods(POOLS[0], others=0)), None, is_listed=False)
-    assert "node.none_schedulable" in {each.code for each in judged(cluster).critical}
+    assert "node.none_schedulable" in {each.code for each in diagnosed(cluster).critical}
     assert offered(cluster) == ""
 
 
@@ -68,4 +68,4 @@ def test_an_idle_pool_keeps_its_taint_if_a_cordon_can_be_lifted():
 
 def test_a_node_that_was_taken_out_of_service_is_only_reported():
     cluster = cluster_with(w1=pods(Taint("node.kubernetes.io/out-of-service", "NoExecute", "nodeshutdown")))
-    assert [(each.code, each.repair) for each in judged(cluster).critical] == [("node.none_schedulable", "")]
+    assert [(each.code, each.repair) for each in diagnosed(cluster).critical] == [("node.none_schedulable", "")]

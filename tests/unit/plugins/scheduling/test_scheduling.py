@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.schedu
     pending,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.object_undo import ObjectChange
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.proving import failing_hosts
 
 ROLE = Taint("node-role.kubernetes.io/control-plane", "NoSchedule")
@@ -56,7 +56,7 @@ def ago(seconds):
 
 
 def found(cluster):
-    return [(each.code, each.severity) for each in judged(cluster).findings]
+    return [(each.code, each.severity) for each in diagnosed(cluster).findings]
 
 
 @pytest.mark.parametrize(
@@ -89,11 +89,11 @@ def test_a_control_plane_that_is_cordoned_by_design_is_not_blamed_for_its_worker
 
 def test_only_the_node_with_consent_is_opened():
     cluster = cluster_with("m1 w1", w1=pods(STRAY))
-    asked = judged(cluster)
+    asked = diagnosed(cluster)
     assert asked.critical[0].summary.endswith("w1 is tainted with upgrade=yes:NoSchedule")
     assert "since 2026-01-02 03:04" in asked.critical[0].evidence[-1]
     assert (asked.steps, asked.refusals[0].consent) == ((), "object.change=node/w1 object.change=node/m1")
-    (step,) = judged(replace(cluster, allow=frozenset({"object.change=node/w1"}))).steps
+    (step,) = diagnosed(replace(cluster, allow=frozenset({"object.change=node/w1"}))).steps
     taints = '- spec.taints: [{"key": "upgrade", "value": "yes", "effect": "NoSchedule"}]'
     assert [each["diff"] for each in step.args["requests"]] == [["node/w1", "- spec.unschedulable: true", taints]]
 
@@ -110,14 +110,14 @@ def test_the_taint_that_follows_a_cordon_does_not_prevent_the_undo(key, is_untou
 
 
 def test_the_taint_of_a_controller_is_reported_and_stays():
-    (finding,) = judged(cluster_with(w1=pods(Taint("node.cilium.io/agent-not-ready", "NoExecute")))).critical
+    (finding,) = diagnosed(cluster_with(w1=pods(Taint("node.cilium.io/agent-not-ready", "NoExecute")))).critical
     assert (finding.code, finding.repair) == ("node.none_schedulable", "")
 
 
 @pytest.mark.parametrize(("reason", "repair"), [("ServiceNotFound", "object_change"), ("MissingEndpoints", "")])
 def test_only_an_apiservice_without_its_service_is_deleted(reason, repair):
     cluster = cluster_with(rbac={"aggregated": (AggregatedApi("v1.a.io", "a/b", f"False ({reason})"),)})
-    assert [each.repair for each in judged(cluster).findings] == [repair]
+    assert [each.repair for each in diagnosed(cluster).findings] == [repair]
 
 
 def pressed(free, **hosts):
@@ -130,7 +130,7 @@ def pressed(free, **hosts):
 
 
 def test_the_log_is_the_cause_although_deleted_images_have_made_room():
-    result = judged(pressed(0.17))
+    result = diagnosed(pressed(0.17))
     assert [each.code for each in result.critical] == ["host.disk_full", "node.takes_no_pods"]
     assert "/var/log/fluentd.log" in result.critical[0].summary
     assert (result.refusals[0].kind, result.refusals[0].consent) == ("disk_space", "host.delete_files")
@@ -138,7 +138,7 @@ def test_the_log_is_the_cause_although_deleted_images_have_made_room():
 
 def test_pressure_that_lingers_counts_only_if_no_other_node_takes_pods():
     assert found(pressed(0.7)) == [("node.pressure_lingers", "critical")]
-    assert [each.id for each in judged(pressed(0.7)).steps] == ["kubelet_relist@w1"]
+    assert [each.id for each in diagnosed(pressed(0.7)).steps] == ["kubelet_relist@w1"]
     assert found(pressed(0.7, m3=pods())) == []
     assert found(pressed(0.7, cordoned="w1")) == [("node.none_schedulable", "critical")]
 
@@ -172,7 +172,7 @@ def test_a_denial_is_named_by_its_rule_while_pods_are_lacking():
     said = 'admission webhook "a.io" denied the request: hunter2'
     events = [{"involvedObject": {"kind": "DaemonSet", "name": "x"}, "message": said}]
     assert denied(events, {"DaemonSet/x": (2, 2)}) == {}
-    (finding,) = judged(cluster_with(rbac={"denied": denied(events, {"DaemonSet/x": (2, 0)})})).findings
+    (finding,) = diagnosed(cluster_with(rbac={"denied": denied(events, {"DaemonSet/x": (2, 0)})})).findings
     assert finding.code == "controllers.pods_denied"
     assert finding.evidence == ('DaemonSet/x: admission webhook "a.io" denied the request',)
 

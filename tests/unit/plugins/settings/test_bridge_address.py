@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import with_pods, without_sandbox
 from builders.small_steps import Machine
 
@@ -23,7 +23,7 @@ def test_only_the_subnet_of_flannel_is_set_and_with_consent(plugin, is_offered):
     cluster = with_pods(without_sandbox(SAID))
     needs = replace(cluster.node("w1").kubelet.needs, plugins=(plugin,), programs=(("/opt/cni/bin", (plugin,)),))
     cluster = changed(cluster, "w1", "kubelet", needs=needs)
-    steps, refusals = plan(cluster, judge(cluster)[0])
+    steps, refusals = plan(cluster, diagnose(cluster)[0])
     assert "bridge_address" not in [step.kind for step in steps]
     assert ("repair.apply=bridge_address" in [no.consent for no in refusals]) is is_offered
 

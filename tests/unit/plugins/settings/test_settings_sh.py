@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from builders.probe_functions import probe_section, second_look, tool
+from builders.probe_functions import follow_up_script, probe_section, tool
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import history
@@ -27,9 +27,8 @@ def test_containerd_tells_its_pause_images_and_the_snapshotter_that_has_them(she
     rows = "".join(f"io.containerd.snapshotter.v1 {row}\\n" for row in ("overlayfs - ok", "native - ok", "zfs - skip"))
     images = "r.example/pause:3.9\\nr.example/pause@sha256:1\\nr.example/web:1\\n"
     tool(tmp_path / "bin", "ctr", f"case $* in *plugins*) printf '{rows}' ;; *) printf '{images}' ;; esac")
-    script = (
-        f"{second_look(tmp_path)}\nkr_toml() {{ echo root={tmp_path}; }}\nKR_SOCKET=none kr_available_in_containerd"
-    )
+    script = f"{follow_up_script(tmp_path)}\nkr_toml() {{ echo root={tmp_path}; }}\n"
+    script += "KR_SOCKET=none kr_available_in_containerd"
     available = history.parse(probe_section(shell, script, tmp_path / "bin")).available
     assert available.pause_images == ("r.example/pause:3.9",)
     assert available.snapshotters == ("overlayfs",)
@@ -37,7 +36,7 @@ def test_containerd_tells_its_pause_images_and_the_snapshotter_that_has_them(she
 
 def test_the_comments_of_hosts_stay_on_the_node(shell, tmp_path):
     (tmp_path / "hosts").write_text("192.0.2.1 registry # hunter2\n")
-    script = f"{second_look(tmp_path)}\nKR_COMPONENT=host\nkr_config table {tmp_path}/hosts\nkr_config_stamps"
+    script = f"{follow_up_script(tmp_path)}\nKR_COMPONENT=host\nkr_config table {tmp_path}/hosts\nkr_config_stamps"
     found = history.parse(probe_section(shell, script))
     assert found.files == {}
     assert [file.text for file in found.host_files] == ["192.0.2.1 registry #blanked\n"]

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.pods import with_pods, without_sandbox
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.settings import changed_files, right_values
@@ -257,7 +257,7 @@ def test_what_a_repair_has_replaced_is_no_earlier_version(corrected):
 def test_the_setting_explains_the_stuck_pods_and_its_repair_needs_consent():
     texts = {TOML: f'{V2}  sandbox_image = "k8s.example/pause:3.6"\n'}
     cluster = with_history(with_pods(without_sandbox(NO_PAUSE)), texts, available=PAUSES)
-    findings, __ = judge(cluster)
+    findings, __ = diagnose(cluster)
     causes = {finding.code: finding.cause for finding in findings if finding.host == "w1"}
     assert causes["host.setting_wrong"] == ""
     assert causes["runtime.image_missing"] == "host.setting_wrong@w1"

@@ -15,7 +15,7 @@ from builders.work import planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import step_base
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.step_base import StepBase
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 
@@ -65,7 +65,7 @@ class Twice(StepBase):
     """Two scripts, of which only the values are read."""
 
     def apply(self, step: Any) -> Any:
-        yield Part(lines=tuple(self.pipe("swap_off.sh", {}).values.get("a", "") for _ in range(2)))
+        yield StepResult(lines=tuple(self.pipe("swap_off.sh", {}).values.get("a", "") for _ in range(2)))
 
 
 @pytest.mark.parametrize(

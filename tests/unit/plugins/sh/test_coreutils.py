@@ -64,7 +64,7 @@ def test_a_link_in_a_copied_directory_keeps_its_owner(shell: list[str], tmp_path
 
 
 def test_a_name_in_latin_1_hides_no_crowded_directory(shell: list[str]) -> None:
-    script = r"""kr_ladder_mail() { :; }
+    script = r"""kr_freeable_mail() { :; }
     kr_limit() { awk 'BEGIN { for (i = 0; i < 12000; i++) print (i < 2000 ? "/\351/f" : "/a/f") }'; }
     kr_host_inodes /none | tr '\351' e"""
     assert probe_output(shell, script) == "val\tcrowd\t10000 /a\nval\tcrowd\t2000 /e\n"

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from builders.judged import judge
+from builders.diagnosed import diagnose
 from builders.listing import Lister, Reply, Request, listing
 from builders.shells import SHELLS
 
@@ -76,11 +76,11 @@ def replayed(situation: str, layer: str, shell: list[str], server: Lister, damag
 
 
 def steps(cluster: Cluster) -> set[tuple[str, str]]:
-    return {(step.kind, step.host) for step in plan(cluster, judge(cluster)[0])[0]}
+    return {(step.kind, step.host) for step in plan(cluster, diagnose(cluster)[0])[0]}
 
 
 def found(cluster: Cluster) -> set[tuple[str, str]]:
-    return {(finding.code, finding.host) for finding in judge(cluster)[0]}
+    return {(finding.code, finding.host) for finding in diagnose(cluster)[0]}
 
 
 def cut(page: str, place: int, is_noticed: bool) -> Damage:
@@ -122,9 +122,9 @@ def test_no_cut_adds_a_repair_or_hides_a_fault(situation: str, layer: str, serve
         cluster, __ = replayed(situation, layer, draw.choice(shells), server, cut(*how))
         assert steps(cluster) <= planned, how
         assert found(cluster) <= known, how
-        unknown = {(_OF.get(o.code, o.code), o.host) for o in judge(cluster)[1] if o.state == "could_not_tell"}
+        unknown = {(_OF.get(o.code, o.code), o.host) for o in diagnose(cluster)[1] if o.state == "could_not_tell"}
         assert {(_OF.get(code, code), host) for code, host in known - found(cluster)} <= unknown, how
-        assert not [o.why for o in judge(cluster)[1] if "itself failed" in o.why or "credential" in o.why], how
+        assert not [o.why for o in diagnose(cluster)[1] if "itself failed" in o.why or "credential" in o.why], how
 
 
 _OF = {"addon.missing": "addon.not_ready"}  # the check that finds it
@@ -158,7 +158,7 @@ def test_volumes_with_the_label_of_a_salvage_are_found(server: Lister, code: int
         return Reply(code, body.encode()) if key.startswith("/api/v1/persistentvolumes") else reply
 
     cluster, __ = replayed("healthy", "rbac", next(iter(SHELLS.values())), server, volumes)
-    findings, outcomes = judge(cluster)
+    findings, outcomes = diagnose(cluster)
     assert [each.state for each in outcomes if each.code == "etcd.volumes_retained"] == [state]
     assert [each.code for each in findings if "spare" in each.summary] == ["etcd.volumes_retained"] * len(rows)
     assert not steps(cluster) - steps(inspected("healthy"))

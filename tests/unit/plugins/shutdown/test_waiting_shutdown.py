@@ -16,7 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.r
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import read_probe
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script, script_path
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
@@ -37,12 +37,12 @@ def with_node(cluster, node):
 
 
 def steps(cluster):
-    return [(step.kind, step.host) for step in judged(cluster).steps]
+    return [(step.kind, step.host) for step in diagnosed(cluster).steps]
 
 
 def test_a_shutdown_without_a_controller_is_critical_and_is_ended_before_any_other_repair():
     cluster = armed()
-    found = [(f.host, f.severity) for f in judged(cluster).findings if f.code == "host.shutdown_waiting"]
+    found = [(f.host, f.severity) for f in diagnosed(cluster).findings if f.code == "host.shutdown_waiting"]
     assert found == [(host, "critical") for host in _HOSTS]
     assert steps(cluster) == [("shutdown_end", host) for host in _HOSTS]
     ended = replace(cluster, nodes=tuple(KINDS["shutdown_end"].after(node, {}) for node in cluster.nodes))
@@ -63,10 +63,10 @@ def test_one_node_that_still_waits_keeps_all_kubelets_from_starting():
     ids=["conducted", "on battery", "powering off"],
 )
 def test_a_shutdown_under_way_is_left_alone_and_nobody_is_told_to_break_its_lock(cluster):
-    judgement = judged(cluster)
-    assert judgement.steps == ()
-    assert "under way" in next(f.summary for f in judgement.findings if f.code == "host.shutdown_waiting")
-    assert "break_lock" not in repr([judgement.findings, judgement.refusals, next_steps(judgement, cluster)])
+    diagnosis = diagnosed(cluster)
+    assert diagnosis.steps == ()
+    assert "under way" in next(f.summary for f in diagnosis.findings if f.code == "host.shutdown_waiting")
+    assert "break_lock" not in repr([diagnosis.findings, diagnosis.refusals, next_steps(diagnosis, cluster)])
 
 
 @pytest.mark.parametrize(
@@ -75,9 +75,9 @@ def test_a_shutdown_under_way_is_left_alone_and_nobody_is_told_to_break_its_lock
     ids=["a master", "a worker"],
 )
 def test_a_run_whose_limit_excludes_a_node_changes_nothing(cluster):
-    judgement = judged(cluster)
-    assert judgement.steps == ()
-    assert all("without --limit" in refusal.reason for refusal in judgement.refusals)
+    diagnosis = diagnosed(cluster)
+    assert diagnosis.steps == ()
+    assert all("without --limit" in refusal.reason for refusal in diagnosis.refusals)
 
 
 def test_a_node_that_is_down_or_has_a_broken_disk_does_not_keep_the_others_armed():

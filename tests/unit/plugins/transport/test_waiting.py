@@ -7,7 +7,7 @@ import pytest
 from builders.work import Work, planned
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import coded
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import PartFailed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import ScriptFailed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd import (
     etcd_defragment_apply as etcd_defragment,
 )
@@ -113,5 +113,5 @@ def test_a_member_is_not_defragmented_where_only_the_quota_helps(in_use, may_rai
 
 
 def test_a_restart_is_named_as_the_cause_of_a_failed_defragmentation():
-    with pytest.raises(PartFailed, match="could not be defragmented: its process has ended meanwhile"):
+    with pytest.raises(ScriptFailed, match="could not be defragmented: its process has ended meanwhile"):
         defragmented(900, False, f"@value restarted yes\n@value reply {coded('curl: (56) reset')}\n@done\n")

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleError
 from ...._diagnose.addons.suspects import reader
 from ...._diagnose.applications.accounts import accounts
 from ...._diagnose.applications.outages import DAY, api_lost_at, kubelet_started
-from ...._diagnose.applications.question import question_about
+from ...._diagnose.applications.query import query_about
 from ...._diagnose.applications.required import required_workloads
 from ...._diagnose.applications.silence import host_of, why_stale
 from ...._diagnose.common.grouping import grouped
@@ -26,11 +26,11 @@ from ...._inspect.applications.applications import Applications, NodeRuns
 from ...._inspect.applications.gathering import Api, gather
 from ...._inspect.lists import Listed, read_lists
 from ...._repair.clients.api_access import asking_args
-from ...._run.judgement import judged
+from ...._run.diagnosis import diagnosed
 from ...._run.proving import LAST_PHASE
 from ...._run.store import RunStore
 from ....model import Cluster, Node
-from ...look import in_parallel
+from ...inspection import in_parallel
 from ..addons_read import whole_objects
 from ..pod_logs import started_pods, unread_pods, with_logs
 from ..read import ClusterRead, Known, Reader
@@ -56,7 +56,7 @@ def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None
     if (why := why_stale(cluster)) or master is None:
         return Applications(unread=why)
     api = Api(partial(_tables, work, master), partial(_objects, work, cluster, master))
-    return gather(api, question_about(cluster, names))
+    return gather(api, query_about(cluster, names))
 
 
 def _tables(work: Reader, master: Node, paths: Sequence[str]) -> list[Listed]:
@@ -124,12 +124,12 @@ def _due(known: Known) -> Iterator[_Due]:
         if (
             cluster.applications
             and started_pods(cluster.applications)
-            and unread_pods(cluster, known.judgement.findings)
+            and unread_pods(cluster, known.diagnosis.findings)
         ):
             yield "logs"  # a later read has led to a finding about a pod
         return
     is_wanted = scope.asks_pods and not set(scope.phases) - {LAST_PHASE}
-    if is_wanted or (cluster.applications and any(finding.explains for finding in known.judgement.findings)):
+    if is_wanted or (cluster.applications and any(finding.explains for finding in known.diagnosis.findings)):
         yield "read"
     elif is_changed and cluster.applications:
         yield "forget"
@@ -140,7 +140,7 @@ def _read(work: Reader, known: Known, due: Sequence[_Due]) -> Applications | Non
     if "forget" in due:
         return None
     if "logs" in due:
-        return with_logs(work, store, cluster, unread_pods(cluster, known.judgement.findings))
+        return with_logs(work, store, cluster, unread_pods(cluster, known.diagnosis.findings))
     store.put_note(READ_AT, datetime.now(timezone.utc))
     names = (*required_workloads(cluster.settings), *ran_before(cluster))
     facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in names})
@@ -152,7 +152,7 @@ def _read(work: Reader, known: Known, due: Sequence[_Due]) -> Applications | Non
     if not started_pods(facts):
         return facts
     cluster = replace(cluster, applications=facts)
-    return with_logs(work, store, cluster, unread_pods(cluster, judged(cluster).findings))
+    return with_logs(work, store, cluster, unread_pods(cluster, diagnosed(cluster).findings))
 
 
 ClusterRead("applications", 35, "the workloads", _due, _read).register()

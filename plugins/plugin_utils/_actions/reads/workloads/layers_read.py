@@ -16,7 +16,7 @@ from ...._inspect.runtime.runtime import RuntimeFacts
 from ...._repair.runtime.layer_comparison import Comparison
 from ...._transport.waiting import scaled
 from ....model import Cluster, facts_of
-from ...look import in_parallel
+from ...inspection import in_parallel
 from ..read import ClusterRead, Known, Reader
 from ..sections import MOST_NODES
 

@@ -48,7 +48,7 @@ def _may_return(host: Node, known: Known) -> bool:
     if host.kubelet is None:
         return False
     is_new = host.kubelet.running and (host.kubelet.active_for or 0) < 2 * STALE
-    untried = (step.host for step in known.judgement.steps if (step.kind, step.host) not in cluster.attempts)
+    untried = (step.host for step in known.diagnosis.steps if (step.kind, step.host) not in cluster.attempts)
     return is_new or is_starting(cluster, host) or host.name in (*untried, *(name for __, name in cluster.predicted))
 
 

@@ -1,1 +1,1 @@
-"""Evaluate network policies against a question: one file for each family of policies, and their common verdict."""
+"""Evaluate network policies against a request: one file for each family of policies, and their common verdict."""

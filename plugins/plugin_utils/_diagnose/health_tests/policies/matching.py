@@ -66,7 +66,7 @@ class End:
 
 @dataclass(frozen=True)
 class Flow:
-    """The first packet of a question."""
+    """The first packet of a request."""
 
     source: End
     target: End

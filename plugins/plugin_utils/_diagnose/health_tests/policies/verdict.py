@@ -1,4 +1,4 @@
-"""Find the network policy that may deny a question. Whatever is unknown may deny, and never allows."""
+"""Find the network policy that may deny a request. Whatever is unknown may deny, and never allows."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from functools import partial
 
 from ...._inspect.health_tests.further import NodePort
 from ...._inspect.health_tests.listing import Listing, RunningPod
-from ...._inspect.health_tests.questions import Question
+from ...._inspect.health_tests.pod_requests import PodRequest
 from .foreign import filters_names, is_selected
 from .kubernetes import allows, isolates
 from .matching import End, Flow, Json, Labels, Maybe, Way
@@ -20,9 +20,9 @@ _MALFORMED = (AttributeError, LookupError, TypeError, ValueError)
 _Applying = list[tuple[Json, Maybe]]
 
 
-def may_be_denial(question: Question) -> bool:
+def may_be_denial(request: PodRequest) -> bool:
     """Tell whether a policy can cause this outcome. Of the errors of DNS, only REFUSED comes from Cilium's proxy."""
-    return question.has_failed and (question.outcome != "error" or question.said == "REFUSED")
+    return request.has_failed and (request.outcome != "error" or request.said == "REFUSED")
 
 
 class Policies:
@@ -43,14 +43,14 @@ class Policies:
         """Tell whether a proxy on the pod's own node may take its connections to DNS."""
         return any(filters_names(policy) for policy, __ in self._of(pod.name, self._end(pod), "egress"))
 
-    def forbidding(self, question: Question, source: RunningPod, target: RunningPod | None) -> str:
-        """Return the kind and name of a policy that may have caused the failure of the question, or ""."""
-        if not may_be_denial(question) or (question.outcome == "error" and not self.has_proxy(source)):
+    def forbidding(self, request: PodRequest, source: RunningPod, target: RunningPod | None) -> str:
+        """Return the kind and name of a policy that may have caused the failure of the request, or ""."""
+        if not may_be_denial(request) or (request.outcome == "error" and not self.has_proxy(source)):
             return ""
         sender = self._end(source)
         leaving = self._of(source.name, sender, "egress")
-        for name, receiver, port in self._receivers(question, target):
-            flow = Flow(sender, receiver, question.protocol, port)
+        for name, receiver, port in self._receivers(request, target):
+            flow = Flow(sender, receiver, request.protocol, port)
             arriving = self._of(name, receiver, "ingress") if receiver.kind == "pod" else []
             if title := self._denying(leaving, flow, "egress") or self._denying(arriving, flow, "ingress"):
                 return title
@@ -77,17 +77,17 @@ class Policies:
         labels = self._known.namespaces.get(name)
         return Labels({"kubernetes.io/metadata.name": name}, ("",)) if labels is None else Labels(labels)
 
-    def _receivers(self, question: Question, target: RunningPod | None) -> list[tuple[str, End, int]]:
-        """Return the name, the end and the port of each receiver that the question may have been sent to."""
+    def _receivers(self, request: PodRequest, target: RunningPod | None) -> list[tuple[str, End, int]]:
+        """Return the name, the end and the port of each receiver that the request may have been sent to."""
         if target is not None:
-            return [(target.name, self._end(target), question.port)]
-        if question.function == "service" and question.destination not in self._listing.services.dns:
+            return [(target.name, self._end(target), request.port)]
+        if request.function == "service" and request.destination not in self._listing.services.dns:
             return [("", End("apiserver", address), port) for address, port in self._known.apiservers or [("", 0)]]
-        if question.destination not in self._listing.services.dns:
-            return [("", End("other", question.destination), question.port)]
+        if request.destination not in self._listing.services.dns:
+            return [("", End("other", request.destination), request.port)]
         assumed = End("pod", "", "kube-system", Labels({"k8s-app": "kube-dns"}, ("",)), self._space("kube-system"))
-        servers = [(pod.name, self._end(pod), question.port) for pod in self._known.dns_pods]
-        return servers or [("", assumed, question.port)]
+        servers = [(pod.name, self._end(pod), request.port) for pod in self._known.dns_pods]
+        return servers or [("", assumed, request.port)]
 
     def _of(self, name: str, end: End, way: Way) -> _Applying:
         """Return the policies that may apply to a pod, and whether each one does."""

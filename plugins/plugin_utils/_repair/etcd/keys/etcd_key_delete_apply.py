@@ -7,14 +7,14 @@ from collections.abc import Iterator
 from ...._inspect.etcd.etcd_gateway import coded
 from ....model import Step
 from ...clients.etcd_client import connection, snapshot
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 from .etcd_key_plan import KeyArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[KeyArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[KeyArgs]) -> Iterator[StepResult]:
     """Make sure that no volume can be lost, save a snapshot, and save and delete each key."""
     etcd = step.args["etcd"]
     of_the_api = {name: value for name, value in step.args.items() if name not in ("keys", "etcd")}

@@ -9,9 +9,9 @@
 # Optional: apiserver_manifest data_dir db_size held_dir initial_cluster join_file manifest member_id readd wal_files
 # Optional: why
 
-# kr_place: refuse, before the member is removed from the cluster, unless its new data fits beside the old.
+# kr_need_disk_space: refuse, before the member is removed from the cluster, unless its new data fits beside the old.
 # KR_ARG_DB_SIZE: bytes of the peer's database; the logs take up to 512 MiB more.
-kr_place() {
+kr_need_disk_space() {
   local dir
   # The data on disk already belongs to the new member.
   [ -z "${KR_ARG_READD:-}" ] || [ "$(cat "$KR_MARK" 2>/dev/null)" != "$KR_ARG_READD" ] || return 0
@@ -118,7 +118,7 @@ case $KR_ARG_DO in
   removed)
     kr_hold
     kr_member_note "${KR_ARG_WHY:-}" ;;
-  room) kr_place ;;
+  room) kr_need_disk_space ;;
   start) kr_start ;;
   finish)
     kr_back "$KR_API_UNIT" "$KR_HELD_API" "$KR_ARG_APISERVER_MANIFEST"

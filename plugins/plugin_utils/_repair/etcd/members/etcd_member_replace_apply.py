@@ -8,7 +8,7 @@ from ....model import Step
 from ...clients.etcd_args import MEMBER_SCRIPTS
 from ...clients.etcd_client import snapshot
 from ...runtime.image_transfer import copy_held
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from ..etcd_plan import ReplaceMemberArgs
 from ..restore.etcd_history import same_history
@@ -17,13 +17,13 @@ from .etcd_members import EtcdMembers
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[ReplaceMemberArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ReplaceMemberArgs]) -> Iterator[StepResult]:
     """Replace the member. Each part checks the current state, so that a run continues after an interrupted one."""
     if why := step.args.get("cannot_join"):  # its learner would keep every other member from being replaced
         raise StepRefused("certificate", f"a new member could not join, because {why}: repair that first")
     etcd = EtcdMembers(work, step.args)
 
-    def own(do: str, **more: str) -> Part:
+    def own(do: str, **more: str) -> StepResult:
         """Run one action of the member scripts on this node."""
         return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "do": do, **more}), step.title)
 

@@ -11,9 +11,9 @@ from ...._inspect.etcd import etcd_gateway as gateway
 from ...._inspect.text.versions import numbers_of
 from ...._transport.waiting import scaled, wait
 from ...clients.etcd_args import MemberArgs
-from ...clients.etcd_client import CANARY, EtcdClient, PartFailed, did, snapshot
+from ...clients.etcd_client import CANARY, EtcdClient, ScriptFailed, did, snapshot
 from ...clients.etcd_progress import EtcdProgress
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 
 __all__ = ["EtcdMembers", "refuse_if_cloned"]
@@ -77,7 +77,7 @@ class EtcdMembers(EtcdClient):
             raise StepRefused("corrupt", f"{which}: an operator must decide which data is right")
         return "" if alarms.ok or alarms.http == 404 else f"the etcd alarms could not be read: {alarms.why}"
 
-    def readd(self) -> Iterator[Part]:
+    def readd(self) -> Iterator[StepResult]:
         """Remove the lost member and add it again as a learner, so that the quorum is never at risk."""
         with self.list_locked(self.db_size()):
             if not self.args.get("readd"):
@@ -145,7 +145,7 @@ class EtcdMembers(EtcdClient):
         listed = self.members()
         entry = entry_of(self.args["peer_urls"], listed)
         if entry is None:
-            raise PartFailed(f"the new member is not in the etcd member list of {self.peer}")
+            raise ScriptFailed(f"the new member is not in the etcd member list of {self.peer}")
         cluster = decide.initial_cluster(listed, self.args["name"], self.args["peer_urls"])
         return {"member_id": entry.id, "initial_cluster": cluster}
 
@@ -168,7 +168,9 @@ class EtcdMembers(EtcdClient):
 
         why = wait(60, attempt)
         if why:
-            raise PartFailed(f"etcd did not accept the new member within {scaled(60)} s: {why}; run again to continue")
+            raise ScriptFailed(
+                f"etcd did not accept the new member within {scaled(60)} s: {why}; run again to continue"
+            )
         return f"added etcd member {self.args['name']} as a learner"
 
     def movable(self) -> gateway.Member:
@@ -185,7 +187,7 @@ class EtcdMembers(EtcdClient):
         refuse_if_cloned(self, self.args)
         return entries[0]
 
-    def move(self) -> Part:
+    def move(self) -> StepResult:
         """Give the member its new peer URLs. The member keeps its ID, so the quorum stays what it is."""
         wanted = list(self.args["peer_urls"])
         with self.list_locked():
@@ -195,7 +197,7 @@ class EtcdMembers(EtcdClient):
             if why := self._why_unsafe(entry.peer_urls):
                 raise StepRefused("quorum", why)
             if why := self.set_peer_urls(entry.id, wanted):
-                raise PartFailed(f"the peer URL of etcd member {entry.name} could not be changed: {why}")
+                raise ScriptFailed(f"the peer URL of etcd member {entry.name} could not be changed: {why}")
         return did(True, f"changed the peer URL of etcd member {entry.name} to {', '.join(wanted)}")
 
     def set_peer_urls(self, member: str, urls: list[str]) -> str:
@@ -203,7 +205,7 @@ class EtcdMembers(EtcdClient):
         answer = self.ask_peer("/v3/cluster/member/update", json.dumps({"ID": member, "peerURLs": urls}), 20)
         return "" if any(m.id == member and set(m.peer_urls) == set(urls) for m in self.members()) else answer.why
 
-    def promote(self) -> Part:
+    def promote(self) -> StepResult:
         """Promote the learner to a voting member, once it is in sync with the leader."""
         entry = entry_of(self.args["peer_urls"], self.members())
         if entry is None:
@@ -216,7 +218,7 @@ class EtcdMembers(EtcdClient):
         progress = EtcdProgress(self.work, self.work.host, str(self.args.get("data_dir") or ""), self.db_size())
         if why := wait(120, lambda: self._try_promote(member), progress):
             stalled = f"is not in sync with the leader, and has made no progress for {scaled(120)} s"
-            return Part(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
+            return StepResult(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
         return did(True, f"promoted etcd member {self.args['name']} to a voting member")
 
     def _try_promote(self, member: str) -> str:
@@ -235,14 +237,18 @@ class EtcdMembers(EtcdClient):
             return "" if again.ok else again.error
         return answer.why
 
-    def prove(self) -> Part:
+    def prove(self) -> StepResult:
         """Verify that all members vote and have the same data, and that the new member can write and read."""
         why = wait(60, self._differs)
         if why:
-            return Part(failed=f"the etcd members were not proven to have the same data within {scaled(60)} s: {why}")
+            return StepResult(
+                failed=f"the etcd members were not proven to have the same data within {scaled(60)} s: {why}"
+            )
         why = self._canary()
         if why:
-            return Part(failed=f"a value could not be written and read through etcd member {self.args['name']}: {why}")
+            return StepResult(
+                failed=f"a value could not be written and read through etcd member {self.args['name']}: {why}"
+            )
         return did(False, f"{self._proven}; a value was written and read through {self.args['name']}")
 
     def _differs(self) -> str:
@@ -301,7 +307,7 @@ class EtcdMembers(EtcdClient):
         read = [str(kv.get("value")) for answer in (got, own) for kv in answer.data.get("kvs") or ()]
         return "" if read == [value, value] else "the value that was read differs"
 
-    def remove_stale(self) -> Iterator[Part]:
+    def remove_stale(self) -> Iterator[StepResult]:
         """Remove entries without a host: only if nothing answers at their URLs and the other members have a quorum."""
         for entry in [m for m in self.members() if m.id in set(self.args["ids"])]:
             urls = [*entry.client_urls, *entry.peer_urls]

@@ -11,7 +11,7 @@ from itertools import islice
 from ...._inspect.etcd import etcd_gateway as gateway
 from ...._salvage.wire import coded
 from ...clients.etcd_client import EtcdClient, did
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused
 from .etcd_source import scanned
 
@@ -28,7 +28,7 @@ class _Unlisted(Exception):
     """The keys were not listed to their end; the message says why."""
 
 
-def later_changes(etcd: EtcdClient, revision: int) -> Part:
+def later_changes(etcd: EtcdClient, revision: int) -> StepResult:
     """Report the keys that the running cluster has created or changed after that revision.
 
     The revision is 0 if it is unknown, or belongs to another cluster.
@@ -47,7 +47,7 @@ def later_changes(etcd: EtcdClient, revision: int) -> Part:
     return did(False, f"created or changed after the snapshot, apart from events and leases: {listed or 'nothing'}")
 
 
-def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -> Part:
+def same_history(etcd: EtcdClient, database: str, revision: int, consent: str) -> StepResult:
     """Refuse unless the last changes of the quorum up to that revision are in that database of the step's host, too.
 
     An outdated member and an empty one form a quorum by themselves, and soon pass the revision of the one that has the

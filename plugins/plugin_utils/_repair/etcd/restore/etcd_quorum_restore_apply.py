@@ -17,9 +17,9 @@ from ...._salvage.stream import Unsalvageable
 from ...._transport.waiting import wait
 from ....model import Step
 from ...clients.etcd_args import MEMBER_SCRIPTS, PeerArgs
-from ...clients.etcd_client import EtcdClient, PartFailed, did, snapshot_into
+from ...clients.etcd_client import EtcdClient, ScriptFailed, did, snapshot_into
 from ...runtime.image_transfer import copy_held
-from ...step_report import Part
+from ...step_report import StepResult
 from ...transfer.archived import stage, unpacked, workplace
 from ...work import StepRefused, Work
 from .after_restore import RESTART_CLIENTS
@@ -37,7 +37,7 @@ _RESTORE = "etcd_restore.sh"
 _LIMIT = 1800  # seconds: the data is copied
 
 
-def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[RestoreArgs]) -> Iterator[StepResult]:
     """Prepare the source file if necessary, and restore etcd from the source.
 
     An interrupted run is repeated from the beginning: the data of the member is only replaced at the end.
@@ -104,7 +104,7 @@ def _of_nothing(work: Work, step: Step[RestoreArgs], place: str) -> _Made:
 _MAKERS = {"archived": _of_backup, "running": _of_running, "salvaged": _salvaged, "empty": _of_nothing}
 
 
-def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iterator[Part]:
+def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iterator[StepResult]:
     """Hold the other members, copy their data, restore this member, and verify it.
 
     searched has the arguments with the file that still contains the member list.
@@ -137,7 +137,7 @@ def _restore(work: Work, step: Step[RestoreArgs], searched: RestoreArgs) -> Iter
 
 def _replace(
     work: Work, step: Step[RestoreArgs], etcd: EtcdClient, kubelets: Stopped, revision: str, others: list[str]
-) -> Iterator[Part]:
+) -> Iterator[StepResult]:
     """Replace the data while no other member, and no pod that has moved, runs. `others` has the members' URLs."""
     with _released(work, step) as held:
         # This note tells the next run why a member with good data was stopped, even if this run fails.
@@ -175,13 +175,13 @@ def _election(step: Step[RestoreArgs]) -> int:
     return 0 if others and all(args["why"] for args in others) else 15
 
 
-def _prove(etcd: EtcdClient, step: Step[RestoreArgs], is_bumped: bool) -> Iterator[Part]:
+def _prove(etcd: EtcdClient, step: Step[RestoreArgs], is_bumped: bool) -> Iterator[StepResult]:
     """Wait until the restored member reads and writes, and say which clients need a restart."""
     own = [step.args["peer_endpoint"]]
     if why := wait(180, lambda: etcd.why_unread(own), etcd.progress()):
-        raise PartFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
+        raise ScriptFailed(f"etcd on {etcd.peer} does not answer after its start as a cluster of one member: {why}")
     if why := wait(30, etcd.writes):
-        raise PartFailed(f"etcd on {etcd.peer} answers, but a value could not be written and read: {why}")
+        raise ScriptFailed(f"etcd on {etcd.peer} answers, but a value could not be written and read: {why}")
     yield did(False, f"a value was written to etcd on {etcd.peer} and read again")
     if hosts := ", ".join(step.args["restart"]):
         yield did(False, f"restart kube-apiserver on {hosts}, which may wait for changes that are lost")

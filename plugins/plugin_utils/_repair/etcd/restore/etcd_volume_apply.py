@@ -10,14 +10,14 @@ from ...clients.etcd_args import MEMBER_SCRIPTS
 from ...clients.etcd_client import snapshot
 from ...primitives.put_file.node_files import read
 from ...primitives.put_file.put_back import LostFile, Text, put
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .etcd_volume_plan import VolumeArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[StepResult]:
     """Hold etcd. If its data ends with its container, save a snapshot first, and correct the held manifest.
 
     If the run is killed before the manifest is written, the next one releases etcd and finds the same fault.
@@ -25,7 +25,7 @@ def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
     args = step.args
     if stays := args["stays"]:
         yield _hold(work, step)
-        yield Part(lines=(stays,))
+        yield StepResult(lines=(stays,))
         return
     flag = re.compile(rf"(--data-dir[= ][\"']?){re.escape(args['old'])}(?![\w./-])")
     text, count = flag.subn(lambda found: found[1] + args["new"], read(work, args["manifest"], "", secret=True))
@@ -39,6 +39,6 @@ def apply(work: Work, step: Step[VolumeArgs]) -> Iterator[Part]:
     yield put(work, step, LostFile(held), Text(text, f"its own text, with --data-dir={args['new']}", "600"))
 
 
-def _hold(work: Work, step: Step[VolumeArgs]) -> Part:
+def _hold(work: Work, step: Step[VolumeArgs]) -> StepResult:
     """Stop etcd. The script finds the process by the --data-dir that it was started with."""
     return work.outcome(work.pipe(MEMBER_SCRIPTS, {**step.args, "data_dir": step.args["old"]}), step.title)

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from ansible.errors import AnsibleError
 
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 from .moved_pods import Rivals
 
@@ -23,7 +23,7 @@ class Stopped:
         self._work, self._rivals = work, rivals
         self._hosts: list[str] = []
 
-    def stop(self) -> Iterator[Part]:
+    def stop(self) -> Iterator[StepResult]:
         """Stop the pods, and the kubelets that would start them again."""
         for host, args in self._rivals.items():
             answer = self._work.pipe(_SCRIPT, {**args, "do": "stop"}, 300, at=host)
@@ -31,7 +31,7 @@ class Stopped:
                 self._hosts.append(host)
             yield self._work.outcome(answer, f"stop the pods that have moved to {host}")
 
-    def start(self, only: str = "") -> Iterator[Part]:
+    def start(self, only: str = "") -> Iterator[StepResult]:
         """Start these kubelets again, or only that of one host."""
         for host in [host for host in self._hosts if only in ("", host)]:
             self._hosts.remove(host)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ....model import Cluster, Judgement, Step
+from ....model import Cluster, Diagnosis, Step
 from ...registry import KINDS
 from .gate import CONSENT
 from .maintenance import END_MAINTENANCE
@@ -19,16 +19,16 @@ __all__ = ["PUT_OFF", "put_off_hosts", "second_turn"]
 PUT_OFF = "put_off"
 
 
-def put_off_hosts(judgement: Judgement) -> set[str]:
+def put_off_hosts(diagnosis: Diagnosis) -> set[str]:
     """Return the hosts with a question that an API server may make needless, or with a configuration to fetch."""
-    waiting = (no for no in judgement.refusals if no.later)
+    waiting = (no for no in diagnosis.refusals if no.later)
     hosts = {no.host for no in waiting if no.consent in (CONSENT, END_MAINTENANCE) or no.kind == "kubelet_config"}
-    return hosts | {step.host for step in judgement.steps if step.args.get("is_provisional")}
+    return hosts | {step.host for step in diagnosis.steps if step.args.get("is_provisional")}
 
 
-def second_turn(judgement: Judgement, cluster: Cluster, hosts: Collection[str]) -> list[Step]:
+def second_turn(diagnosis: Diagnosis, cluster: Cluster, hosts: Collection[str]) -> list[Step]:
     """Return the untried steps of the kubelets' phase on these hosts, and the starts that must follow them."""
-    own = [step for step in judgement.steps if step.phase == "kubelet" and step.host in hosts]
+    own = [step for step in diagnosis.steps if step.phase == "kubelet" and step.host in hosts]
     untried = [
         step for step in own if (step.kind, step.host) not in cluster.attempts or step.args.get("ends_provisional")
     ]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....model import Step
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 from .kubelet_credential_plan import CredentialArgs
 
@@ -18,7 +18,7 @@ PARTS = {
 }
 
 
-def apply(work: Work, step: Step[CredentialArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[CredentialArgs]) -> Iterator[StepResult]:
     """Request, sign and install the certificate. Only the CSR and the certificate, both public, leave a node."""
     args = {"cert": "", **step.args}
     if not step.args["relink"]:

@@ -40,7 +40,7 @@ kr_put_back() {
 if ! kr_pair_good "$KR_CRT" "$KR_KEY" "$KR_ARG_LIVES"; then
   kr_ran=
   ! kr_kubelet_healthy "$KR_ARG_HEALTHZ" || kr_ran=yes
-  [ -z "$kr_ran" ] || kr_can_look "$KR_ARG_AT"
+  [ -z "$kr_ran" ] || kr_need_s_client "$KR_ARG_AT"
   kr_backup "$KR_KEY" "$KR_CRT"
   KR_DOWN=$kr_ran
   trap '[ -z "$KR_DOWN" ] || kr_put_back "the repair was interrupted, or the old files could not be moved away"' EXIT

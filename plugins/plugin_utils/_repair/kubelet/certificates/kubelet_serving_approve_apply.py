@@ -14,9 +14,9 @@ from datetime import datetime, timezone
 from ...._diagnose.kubelet.serving_csr import Expected, approval, newest_approvable, objection, requests_of
 from ...._inspect.kubelet.csr import ServingRequest, read_request
 from ....model import Step
-from ...clients.etcd_client import PartFailed
+from ...clients.etcd_client import ScriptFailed
 from ...guards.kubelet_gate.in_step import need_gate
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .kubelet_serving_plan import ApproveArgs
 
@@ -43,7 +43,7 @@ class _Pending:
     why: str
 
 
-def apply(work: Work, step: Step[ApproveArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ApproveArgs]) -> Iterator[StepResult]:
     """Approve the kubelet's CSR and verify the certificate. Restart a kubelet that has no approvable CSR first."""
     args, title = step.args, step.title
     asked = _ask(work, args, title, name=args.get("request", ""))
@@ -77,7 +77,7 @@ def _ask(work: Work, args: ApproveArgs, title: str, seen: Collection[str] = (), 
     sent = {**args["api"], "node_name": args["node_name"], "name": name}
     answer = work.pipe("kubelet_serving_ask.sh", sent, at=args["asker"])
     if why := work.outcome(answer, title).failed:
-        raise PartFailed(why)
+        raise ScriptFailed(why)
     api = answer.values.get("api", "v1")
     coded = {k: base64.b64decode(v).decode() for k, v in answer.values.items() if k.startswith("request_")}
     read = {line: read_request(line, api) for line in coded.values()}
@@ -90,7 +90,7 @@ def _ask(work: Work, args: ApproveArgs, title: str, seen: Collection[str] = (), 
     return _Pending(chosen, line, frozenset(r.name for r in requests), why)
 
 
-def _approve(work: Work, title: str, args: ApproveArgs, request: ServingRequest, line: str) -> Part:
+def _approve(work: Work, title: str, args: ApproveArgs, request: ServingRequest, line: str) -> StepResult:
     why = objection(request, _expected(args))  # checked again directly before it is approved
     if why:
         raise StepRefused("request", f"{request.name}: {why}")

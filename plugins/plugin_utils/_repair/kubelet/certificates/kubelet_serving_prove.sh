@@ -4,7 +4,7 @@
 # Optional: at ca_file current public
 kr_have openssl ||
   kr_refuse no_openssl "openssl is not installed on this node, so the served certificate cannot be verified"
-kr_can_look "$KR_ARG_AT"
+kr_need_s_client "$KR_ARG_AT"
 
 # kr_shown: set KR_PEM to the served certificate, and succeed if that is the new one.
 kr_shown() {

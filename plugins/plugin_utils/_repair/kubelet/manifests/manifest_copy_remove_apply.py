@@ -6,14 +6,14 @@ from collections.abc import Iterator
 
 from ....model import Step
 from ...guards.etcd_quorum import keeps_quorum
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 from .manifest_copy_plan import ShadowArgs
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[ShadowArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[ShadowArgs]) -> Iterator[StepResult]:
     """Move the copies away for one component after the other, etcd first."""
     for each in step.args["pods"]:
         args = {**step.args, **each}

@@ -9,7 +9,7 @@ from datetime import datetime
 from ...._inspect.etcd.etcd_gateway import coded
 from ...._inspect.pki.certificates import load_pems
 from ....model import Step
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .ca_renew_plan import CaRenewArgs
 from .shared_keys import NewFile, fetched, put
@@ -24,7 +24,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply", "renewed"]
 
 
-def apply(work: Work, step: Step[CaRenewArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[CaRenewArgs]) -> Iterator[StepResult]:
     """Renew the CA certificates on the controller, and write them to the node.
 
     Before 3.4, openssl on a node cannot keep the start of validity, which nodes with a slow clock need.

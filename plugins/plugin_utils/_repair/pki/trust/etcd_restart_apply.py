@@ -7,13 +7,13 @@ from collections.abc import Iterator
 from ....model import Step
 from ...guards.etcd_quorum import await_member, keeps_quorum
 from ...guards.quorum_args import QuorumArgs
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[QuorumArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[QuorumArgs]) -> Iterator[StepResult]:
     """Restart the etcd member and, if there was a quorum before, wait until it serves again."""
     quorum = step.args["quorum"]
     is_awaited = keeps_quorum(work, quorum)

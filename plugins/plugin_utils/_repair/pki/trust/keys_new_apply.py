@@ -7,7 +7,7 @@ from contextlib import suppress
 from datetime import datetime, timedelta, timezone
 
 from ....model import Step
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import Work
 from .keys_new_plan import NewKeysArgs
 from .shared_keys import NewFile, put
@@ -21,7 +21,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply", "generated"]
 
 
-def apply(work: Work, step: Step[NewKeysArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[NewKeysArgs]) -> Iterator[StepResult]:
     """Mark the move to new keys, then generate the lost keys and write them to all masters.
 
     Without the mark, the next run would take the new keys for wrong ones.

@@ -8,7 +8,7 @@ from contextlib import suppress
 
 from ...._inspect.pki.certificates import load_pems
 from ....model import Step
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .key_sources import RestoredFile
 from .keys_restore_plan import KeysArgs
@@ -26,7 +26,7 @@ with suppress(ImportError):  # ansible-core depends on it; only ansible-test imp
 __all__ = ["apply"]
 
 
-def apply(work: Work, step: Step[KeysArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[KeysArgs]) -> Iterator[StepResult]:
     """Fetch and verify all source files, and only then write them to the node."""
     files = step.args["files"]
     hosts = dict.fromkeys(each["host"] for each in files if each["source"])

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from ...._inspect.backup import BACKUP
 from ...._inspect.etcd.etcd_gateway import coded
-from ...step_report import Part
+from ...step_report import StepResult
 from ...transfer.archived import archived
 from ...transfer.keyring import Keyring, KeyringError
 from ...work import StepRefused, Work
@@ -40,7 +40,7 @@ def fetched(work: Work, host: str, paths: Iterable[str]) -> dict[str, bytes]:
         raise StepRefused("not_fetched", f"the keys of {host} could not be read: {error}") from None
 
 
-def put(work: Work, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> Part:
+def put(work: Work, files: Iterable[NewFile], what: str, title: str, always: bool = False, at: str = "") -> StepResult:
     """Write the files on a node with keys_put.sh, which notes the components that need a restart.
 
     `what` precedes each path in the report. With `always`, components older than the old file are noted, too.

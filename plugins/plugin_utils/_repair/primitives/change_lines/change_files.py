@@ -11,7 +11,7 @@ from ...._diagnose.common.named import named_in
 from ...._inspect.etcd.etcd import wal_of
 from ...._inspect.etcd.etcd_gateway import coded
 from ....model import Step
-from ...step_report import Part
+from ...step_report import StepResult
 from ...trial import Act, on_trial
 from ...work import Criterion, StepRefused, Work
 from ..put_file.named import missing_on
@@ -26,7 +26,9 @@ _SCRIPTS = "change_files.sh"
 _Texts = Mapping[str, str | None]
 
 
-def change_files(work: Work, step: Step, of: ComponentRevert, criterion: Criterion, then: Sequence[Act] = ()) -> Part:
+def change_files(
+    work: Work, step: Step, of: ComponentRevert, criterion: Criterion, then: Sequence[Act] = ()
+) -> StepResult:
     """Put one way after the other on trial, until one meets the criterion. `then` follows each change of the files."""
     texts = {path: _as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
     files, lines = _Files(work, step.title, of, texts, _possible(work, of["ways"], texts)), tuple[str, ...]()
@@ -53,7 +55,7 @@ class _Files:
     # The way that the files have now.
     chosen: tuple[RevertWay, _Texts] = field(init=False)
 
-    def change(self) -> Iterator[Part]:
+    def change(self) -> Iterator[StepResult]:
         """Apply the first of the ways with which the component stays up. Without one, the script restores the files."""
         answer = self.work.pipe(_SCRIPTS, _args(self.of, self.texts, self.ways))
         part = self.work.outcome(answer, self.title)
@@ -63,7 +65,7 @@ class _Files:
         self.chosen, *self.ways = self.ways[int(answer.values["way"]) - 1 :]
         yield replace(part, changed=True, diff=tuple(self.chosen[0]["diff"]))
 
-    def restore(self, is_certain: bool) -> Iterator[Part]:
+    def restore(self, is_certain: bool) -> Iterator[StepResult]:
         """Give the files their earlier texts. If the component does not stay up with these, the change stays."""
         way, now = self.chosen if is_certain else (self.ways[0][0], self._present())
         if now == self.texts:
@@ -71,9 +73,9 @@ class _Files:
         back: RevertWay = {**way, "title": "take the change back", "port": ""}
         answer = self.work.pipe(_SCRIPTS, _args(self.of, now, [(back, self.texts)]))
         if "way" in answer.values:
-            yield Part(changed=True, lines=(f"{way['title']}: taken back",))
+            yield StepResult(changed=True, lines=(f"{way['title']}: taken back",))
         else:
-            yield Part(failed=answer.why.removesuffix(", so its files are as they were"))
+            yield StepResult(failed=answer.why.removesuffix(", so its files are as they were"))
 
     def _present(self) -> _Texts:
         """Read which of the known texts each file has now. Refuse if somebody else has written one."""

@@ -51,7 +51,7 @@ class ChangeArgs(TypedDict):
     # The control plane node that sends the requests.
     master: str
     requests: list[Request]
-    # The functions of the cluster by which the change is verified.
+    # The health tests by which the change is verified.
     functions: list[str]
     # In their place: the connections that must work afterwards, each as its host, client and server.
     connections: NotRequired[list[list[str]]]
@@ -79,8 +79,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     consent = " ".join(dict.fromkeys(each.consent for each in chosen))
     if not allowed:
         raise Refuse(f"{title}: this needs consent", consent, diff=tuple(line for each in edits for line in each.diff))
-    functions = sorted({function for each in findings for function in broken_by(each)})
-    args = ChangeArgs(master=masters[0].name, requests=[_request(each) for each in allowed], functions=functions)
+    health_tests = sorted({health_test for each in findings for health_test in broken_by(each)})
+    args = ChangeArgs(master=masters[0].name, requests=[_request(each) for each in allowed], functions=health_tests)
     for each in (each for each in diverted(cluster).values() if each.cause and each.cause.edit in allowed):
         own = each.connection
         args.setdefault("connections", []).append([own.host, own.client, own.server])

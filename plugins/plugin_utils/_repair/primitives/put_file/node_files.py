@@ -16,7 +16,7 @@ from ...._diagnose.encryption.aes_cbc import decrypt_cbc
 from ...._inspect.backup import BACKUP
 from ...._transport.answer import Answer
 from ...registry import Refuse
-from ...step_report import Part
+from ...step_report import StepResult
 from ...transfer.archived import archived, archived_entry
 from ...work import StepRefused, Work
 from .agreement import agreeing_peer
@@ -156,7 +156,7 @@ def after_mark(output: Iterator[bytes], name: str) -> Iterator[bytes]:
     return chain([head.partition(_MARK)[2]], output)
 
 
-def completed(work: Work, answer: Answer) -> Part:
+def completed(work: Work, answer: Answer) -> StepResult:
     """Return the result of a copy script. Raise AnsibleError if the script failed."""
     part = work.outcome(answer, "copy")
     if part.failed:

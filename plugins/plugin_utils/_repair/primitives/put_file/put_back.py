@@ -13,7 +13,7 @@ from typing import Literal
 from ...._inspect.backup import BACKUP
 from ....model import Step
 from ...registry import Refuse
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .named import need_named
 from .node_files import Source, no_source, read, transfer
@@ -59,7 +59,7 @@ Content = Text | Source
 Find = Callable[[Work, LostFile], Content | None]
 
 
-def _nothing(work: Work) -> Iterable[Part]:
+def _nothing(work: Work) -> Iterable[StepResult]:
     return ()
 
 
@@ -69,13 +69,13 @@ class PutBack:
 
     files: Sequence[LostFile]
     # Runs when the sources are found, and before the first file is written.
-    before: Callable[[Work], Iterable[Part]] = _nothing
-    after: Callable[[Work], Iterable[Part]] = _nothing
+    before: Callable[[Work], Iterable[StepResult]] = _nothing
+    after: Callable[[Work], Iterable[StepResult]] = _nothing
     # The files are independent: one that is refused does not hold up the others.
     is_partial: bool = False
 
 
-def put_back(work: Work, step: Step, job: PutBack) -> Iterator[Part]:
+def put_back(work: Work, step: Step, job: PutBack) -> Iterator[StepResult]:
     """Find the content of all files, and then write them in their order."""
     refusals: list[StepRefused] = []
     found: list[tuple[LostFile, Content]] = []
@@ -124,7 +124,7 @@ def _content(work: Work, file: LostFile, coming: Collection[str]) -> Content:
     return content
 
 
-def put(work: Work, step: Step, file: LostFile, content: Content) -> Part:
+def put(work: Work, step: Step, file: LostFile, content: Content) -> StepResult:
     """Write one file on the step's host. Raise StepRefused if its guard refuses."""
     args = {**file.sh, "path": file.path, "guard": file.guard, "reader": file.reader}
     args["keeps_kubelet"] = step.args.get("keeps_kubelet")

@@ -11,7 +11,7 @@ from ...._diagnose.pods.pod_choice import Choice, Scope, by_workload, choose, is
 from ...._inspect.pods.listed_pods import ListedPod, parse_pods
 from ...._transport.answer import Answer
 from ...._transport.waiting import wait
-from ...step_report import Part
+from ...step_report import StepResult
 from ...work import StepRefused, Work
 from .replace_args import ScopeArgs
 
@@ -59,7 +59,7 @@ class Replacer:
             raise _Unread(f"the pods could not be listed: {answer.why}")
         return parse_pods(answer.rest)
 
-    def replace_all(self, replaces: ScopeArgs) -> Iterator[Part]:
+    def replace_all(self, replaces: ScopeArgs) -> Iterator[StepResult]:
         """Replace the pods of the step's scope. Raises StepRefused if one of them has to wait for a later run."""
         scope = Scope(**replaces)
         choice = choice_of(self.pods(node=scope.node), scope)
@@ -67,7 +67,7 @@ class Replacer:
         if choice.postponed:
             raise StepRefused("pods_left", "; ".join(by_workload("not replaced", choice.postponed.items())))
 
-    def replace(self, choice: Choice) -> Iterator[Part]:
+    def replace(self, choice: Choice) -> Iterator[StepResult]:
         """Replace the due pods, and add those that are left to the choice. Raises AnsibleError if a new pod fails."""
         replaced: list[ListedPod] = []
         failure = None
@@ -75,11 +75,11 @@ class Replacer:
             yield from self._roll(choice, replaced)
         except AnsibleError as error:
             failure = error
-        yield Part(lines=(*choice.left(), *by_workload("evicted", ((pod, "") for pod in replaced))))
+        yield StepResult(lines=(*choice.left(), *by_workload("evicted", ((pod, "") for pod in replaced))))
         if failure is not None:
             raise failure
 
-    def _roll(self, choice: Choice, replaced: list[ListedPod]) -> Iterator[Part]:
+    def _roll(self, choice: Choice, replaced: list[ListedPod]) -> Iterator[StepResult]:
         """Evict the due pods one by one, wait for each successor, and add the evicted pods to `replaced`."""
         stuck: dict[str, str] = {}
         no_network = ""
@@ -98,14 +98,14 @@ class Replacer:
                     no_network = f"a new pod may get no network until {pod.workload} is restarted"
             elif earlier:
                 replaced.append(pod)
-                yield Part(changed=True)
+                yield StepResult(changed=True)
                 if why := self._await_successor(pod, earlier):
                     if pod.kind == "DaemonSet" or earlier[pod.uid].is_ready:
                         advice = f"kubectl -n {pod.namespace} describe pods"
                         raise AnsibleError(f"{why}, so no further pod was replaced: {advice}")
                     # An application that was broken before must not hold up all others.
                     stuck[pod.workload] = why
-                    yield Part(lines=(f"{why}; the old pod was not ready either",))
+                    yield StepResult(lines=(f"{why}; the old pod was not ready either",))
 
     def _node_returns(self, pod: ListedPod) -> bool:
         """Return whether the pod's node reports now. Waits once in a step, for kubelets that were just repaired."""

@@ -7,8 +7,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import API_HELD, BOTH_HELD, EMPTY, NOW, ROOT, SILENT, cluster, facts, kinds, url
-from builders.judged import judge
 from builders.parsed import parsed_apiserver, parsed_host, parsed_kubelet, parsed_runtime
 from builders.plans import tried
 from builders.wire import read_probe
@@ -44,7 +44,7 @@ def start(subject: Cluster) -> dict[str, registry.Planned | registry.Refuse]:
 
 
 def decide(subject: Cluster) -> tuple[tuple[Finding, ...], tuple[Step, ...], tuple[Refusal, ...]]:
-    findings, _ = judge(subject, ("host", "etcd"))
+    findings, _ = diagnose(subject, ("host", "etcd"))
     return (findings, *plan(subject, findings))
 
 

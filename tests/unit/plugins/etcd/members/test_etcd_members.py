@@ -17,7 +17,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import Member, Reply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import (
     EtcdClient,
-    PartFailed,
+    ScriptFailed,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd import etcd_quota
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.members import (
@@ -302,7 +302,7 @@ def test_a_quota_is_only_raised_while_every_member_answers_itself(
     places = [{"peer": f"m{n}", "peer_endpoint": "https://127.0.0.1:2379"} for n in (1, 2, 3)]
     manifests = [["/etcd.yaml", [f"https://{place['peer']}:2380"], place] for place in places]
     steps = etcd_quota._raise(EtcdClient(Work(node), places[2]), manifests, 4 << 30, "3")
-    with pytest.raises(PartFailed, match=r"still rejects writes|while all members answer|others were left alone"):
+    with pytest.raises(ScriptFailed, match=r"still rejects writes|while all members answer|others were left alone"):
         list(steps)
     assert done == restarted
 

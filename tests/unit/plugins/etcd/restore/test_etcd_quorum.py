@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import (
     BOTH_HELD,
     EMPTY,
@@ -19,7 +20,6 @@ from builders.etcd_nodes import (
     status,
 )
 from builders.etcd_nodes import cluster as unexamined
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.etcd_sources import sources
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
@@ -36,9 +36,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.predict import predict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import in_one_line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.next_steps import next_steps
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import with_consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import problems
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Judgement, Node
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Node
 
 ALONE: dict[str, Any] = {"linearizable": False, "ask_error": "etcdserver: request timed out"}
 TORN: dict[str, Any] = {
@@ -180,7 +180,9 @@ def test_the_prediction_goes_on_from_the_restored_quorum(survivor: dict[str, Any
     _, steps, _ = decide(before)
     (restore,) = steps
     after = predict(before, [restore])
-    assert [o for o in judge(after, ("etcd",))[1] if "reaches a quorum" in o.why and o.state == "could_not_tell"] == []
+    assert [
+        o for o in diagnose(after, ("etcd",))[1] if "reaches a quorum" in o.why and o.state == "could_not_tell"
+    ] == []
     _, then, _ = decide(after)
     assert kinds(then) == ["etcd_member_replace@m2", "etcd_member_replace@m3"]
     _, last, _ = decide(predict(after, then[:1]))
@@ -205,7 +207,7 @@ def test_the_only_member_is_restored_from_its_database() -> None:
 def test_the_next_step_for_the_only_member_is_the_consent() -> None:
     subject = cluster(facts(1, **DAMAGED))
     findings, _, refusals = decide(subject)
-    first = next_steps(Judgement(findings, (), refusals, ()), subject)[0]
+    first = next_steps(Diagnosis(findings, (), refusals, ()), subject)[0]
     assert first.command[-1] == "-e kuberevive_allow=etcd.quorum_restore=m1"
 
 
@@ -218,9 +220,9 @@ def test_without_a_readable_database_a_snapshot_is_needed(lost: dict[str, Any]) 
 
 def test_survivors_are_visited_before_lost_members() -> None:
     subject = cluster(facts(1, **EMPTY), facts(2, **ALONE), facts(3, **EMPTY))
-    findings, outcomes = judge(subject, ("etcd",))
+    findings, outcomes = diagnose(subject, ("etcd",))
     steps, refusals = plan(subject, findings)
-    assert order(Judgement(findings, steps, refusals, (), outcomes))["etcd"] == ["m2", "m1", "m3"]
+    assert order(Diagnosis(findings, steps, refusals, (), outcomes))["etcd"] == ["m2", "m1", "m3"]
 
 
 @pytest.mark.parametrize(
@@ -410,7 +412,7 @@ def test_a_living_cluster_is_restored_where_the_operator_asks_for_it_once() -> N
         ["m1", "m3"],
     )
     _, steps, _ = decide(allowed)
-    assert order(Judgement((finding,), steps, (), (), ()))["etcd"] == ["m2", "m1", "m3"]  # the others are added again
+    assert order(Diagnosis((finding,), steps, (), (), ()))["etcd"] == ["m2", "m1", "m3"]  # the others are added again
     done = facts(2, **named, restored=f"run7 {NIGHTLY.size} {NIGHTLY.mtime} {NIGHTLY.path}")
     assert decide(replace(cluster(facts(1), done, facts(3)), settings=asked, allow=allowed.allow))[0] == ()
     nothing = replace(cluster(facts(1), facts(2), facts(3)), settings=asked, allow=allowed.allow)

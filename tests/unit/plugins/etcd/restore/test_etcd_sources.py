@@ -283,10 +283,10 @@ def test_a_salvage_that_lost_its_end_does_not_disown_a_later_snapshot(gaps, allo
 
 
 def test_three_times_as_many_members_are_judged_three_times_as_often() -> None:
-    def judgements(count: int) -> int:
+    def diagnoses(count: int) -> int:
         seen = cluster(*(facts(number, members=members(count)) for number in range(1, count + 1)))
         with patch.object(etcd_sources, "condition", wraps=condition) as judged:
             assert len(sources(seen)) == count
         return judged.call_count
 
-    assert judgements(9) == 3 * judgements(3)
+    assert diagnoses(9) == 3 * diagnoses(3)

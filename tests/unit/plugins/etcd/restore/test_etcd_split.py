@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
     newest_objects,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import Output, Section
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster, facts_of
 
 
@@ -45,8 +45,8 @@ def restored(**newest: Newest | None) -> Cluster:
 
 
 def test_it_is_one_critical_finding_that_explains_all_that_is_unknown() -> None:
-    judgement = judged(restored())
-    (finding,) = judgement.findings
+    diagnosis = diagnosed(restored())
+    (finding,) = diagnosis.findings
     assert (finding.id, finding.severity, finding.repair) == (
         "etcd.members_disagree@m1",
         "critical",
@@ -54,8 +54,8 @@ def test_it_is_one_critical_finding_that_explains_all_that_is_unknown() -> None:
     )
     assert finding.summary.endswith("3 different clusters: m1; m2; m3")
     assert finding.evidence[1].startswith("m2: cluster 7, revision 5001")
-    assert {each.cause for each in judgement.unknown} == {finding.id}
-    assert judgement.steps == ()
+    assert {each.cause for each in diagnosis.unknown} == {finding.id}
+    assert diagnosis.steps == ()
 
 
 def test_it_shows_what_only_one_cluster_has() -> None:
@@ -65,7 +65,7 @@ def test_it_shows_what_only_one_cluster_has() -> None:
         m2=told({"configmaps/default/b": 4901, "pods/shop/both": 4000}, more=True),
         m3=told({"pods/shop/both": 4000}),
     )
-    (finding,) = judged(subject).findings
+    (finding,) = diagnosed(subject).findings
     assert [line.partition("; only here: ")[2] for line in finding.evidence[:3]] == [
         "configmaps/default/a",
         "configmaps/default/b",
@@ -75,11 +75,11 @@ def test_it_shows_what_only_one_cluster_has() -> None:
 
 def test_nothing_is_said_to_be_missing_from_a_list_that_was_not_read() -> None:
     subject = restored(m1=told({"configmaps/default/a": 4900}), m2=told({}), m3=told({}, http=500))
-    assert "only here" not in str(judged(subject).findings)
+    assert "only here" not in str(diagnosed(subject).findings)
 
 
 def test_the_consent_chooses_the_cluster_that_continues() -> None:
-    (refusal,) = judged(restored()).refusals
+    (refusal,) = diagnosed(restored()).refusals
     assert refusal.consent.startswith("etcd.quorum_restore=")
-    (step,) = judged(replace(restored(), allow=frozenset({"etcd.quorum_restore=m2"}))).steps
+    (step,) = diagnosed(replace(restored(), allow=frozenset({"etcd.quorum_restore=m2"}))).steps
     assert (step.id, step.args["running"], list(step.args["others"])) == ("etcd_quorum_restore@m2", True, ["m1", "m3"])

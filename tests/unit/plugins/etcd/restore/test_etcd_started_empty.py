@@ -8,9 +8,9 @@ from datetime import timedelta
 
 import pytest
 from builders.captured import captured, changed
+from builders.diagnosed import diagnose
 from builders.emptied import emptied
 from builders.etcd_nodes import EMPTY
-from builders.judged import judge
 from builders.parsed import parsed_etcd
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd import EtcdFacts
@@ -27,7 +27,7 @@ ADDONS = re.compile("system:coredns|kubeadm:node-proxier")
 
 
 def found(subject: Cluster) -> tuple[Finding, ...]:
-    return tuple(f for f in judge(subject)[0] if f.code == CODE)
+    return tuple(f for f in diagnose(subject)[0] if f.code == CODE)
 
 
 def test_it_is_found_and_restored_from_the_snapshot_that_is_named() -> None:
@@ -69,7 +69,7 @@ def test_no_lost_member_is_filled_from_the_new_cluster() -> None:
         etcd=replace(facts_of(captured("current", "healthy").node("m2"), EtcdFacts), **EMPTY),
     )
     both = replace(subject, nodes=(*subject.nodes, lost))
-    findings = tuple(f for f in judge(both)[0] if f.code == "etcd.member_data_lost")
+    findings = tuple(f for f in diagnose(both)[0] if f.code == "etcd.member_data_lost")
     steps, refusals = plan(both, findings)
     assert steps == ()
     assert "etcd.cluster_empty" in refusals[0].reason
@@ -90,7 +90,7 @@ def test_add_ons_are_not_created_in_the_new_cluster() -> None:
     subject = changed(emptied(kept="kube-system/coredns"), "m1", "controllers", workloads=())
     roles = facts_of(subject.node("m1"), RbacFacts).objects
     subject = changed(subject, "m1", "rbac", objects={k: v for k, v in roles.items() if not ADDONS.search(k)})
-    assert {f.code for f in judge(subject)[0]} & {CODE, "addon.missing"} == {CODE}
+    assert {f.code for f in diagnose(subject)[0]} & {CODE, "addon.missing"} == {CODE}
 
 
 @pytest.mark.parametrize(
@@ -116,7 +116,7 @@ def with_data_dir(subject: Cluster, directory: str) -> Cluster:
 
 
 def test_a_data_directory_in_no_volume_is_the_cause() -> None:
-    findings, _ = judge(with_data_dir(emptied(after=timedelta(minutes=5)), "/var/lib/etcd-restored"))
+    findings, _ = diagnose(with_data_dir(emptied(after=timedelta(minutes=5)), "/var/lib/etcd-restored"))
     cause, empty = (f for f in findings if f.code.startswith("etcd.") and f.severity == "critical")
     assert (cause.id, cause.cause, empty.code, empty.cause) == ("etcd.data_not_kept@m1", "", CODE, cause.id)
     assert "--data-dir=/var/lib/etcd-restored (line 18 of /etc/kubernetes/manifests/etcd.yaml)" in cause.summary
@@ -125,18 +125,18 @@ def test_a_data_directory_in_no_volume_is_the_cause() -> None:
 
 @pytest.mark.parametrize("directory", ["/var/lib/etcd/", "/var/lib/etcd/restored", "/var/lib//etcd"])
 def test_one_within_a_volume_is_kept(directory: str) -> None:
-    assert judge(with_data_dir(captured("current", "healthy"), directory))[0] == ()
+    assert diagnose(with_data_dir(captured("current", "healthy"), directory))[0] == ()
 
 
 def test_files_that_were_deleted_under_a_running_etcd_are_a_finding() -> None:
-    findings, _ = judge(changed(captured("current", "healthy"), "m2", "etcd", wal_files=0))
+    findings, _ = diagnose(changed(captured("current", "healthy"), "m2", "etcd", wal_files=0))
     assert [(f.id, f.severity) for f in findings] == [("etcd.data_not_kept@m2", "critical")]
 
 
 def test_no_kubelet_is_registered_with_the_empty_cluster() -> None:
     """It would stop the pods that still serve."""
     subject = changed(emptied(), "m1", "controllers", nodes=())
-    steps, refusals = plan(subject, tuple(f for f in judge(subject)[0] if f.code == "node.object_missing"))
+    steps, refusals = plan(subject, tuple(f for f in diagnose(subject)[0] if f.code == "node.object_missing"))
     assert (steps, [each.kind for each in refusals]) == ((), ["node_register"])
     assert "restore etcd first" in refusals[0].reason
 
@@ -152,7 +152,7 @@ def test_a_cluster_that_begins_anew_lacks_all_that_kubeadm_creates(by_kubeadm: b
     subject = changed(emptied(by_kubeadm=by_kubeadm), "m1", "controllers", workloads=())
     roles = facts_of(subject.node("m1"), RbacFacts).objects
     subject = changed(subject, "m1", "rbac", objects={k: v for k, v in roles.items() if not ADDONS.search(k)})
-    findings, _ = judge(replace(subject, allow=frozenset(("etcd.start_empty",))))
+    findings, _ = diagnose(replace(subject, allow=frozenset(("etcd.start_empty",))))
     due = {"rbac.kubeadm_object_missing", "rbac.kubeadm_config_missing", "addon.missing"}
     assert due & {each.code for each in findings} == (due if by_kubeadm else set())
     assert {(f.repair, f.consent) for f in findings if f.code == "addon.missing"} <= {("addon_restore", "")}
@@ -163,6 +163,6 @@ def test_no_kubelet_of_a_worker_is_started_against_the_empty_cluster(kept: str) 
     subject, worker = emptied(kept=kept), captured("current", "healthy").node("w1")
     stopped = replace(facts_of(worker, KubeletFacts), running=False, healthz="", active="inactive")
     subject = replace(subject, nodes=(*subject.nodes, replace(worker, kubelet=stopped)))
-    steps, refusals = plan(subject, tuple(f for f in judge(subject)[0] if f.code == "kubelet.down"))
+    steps, refusals = plan(subject, tuple(f for f in diagnose(subject)[0] if f.code == "kubelet.down"))
     assert [step.id for step in steps] == ["kubelet_start@w1"] * bool(kept)
     assert ["would stop its pods" in each.reason for each in refusals] == [True] * (not kept)

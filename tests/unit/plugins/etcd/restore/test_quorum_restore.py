@@ -14,7 +14,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.etcd_client import (
     EtcdClient,
-    PartFailed,
+    ScriptFailed,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore import (
     etcd_quorum_restore_apply as etcd_quorum_restore,
@@ -26,7 +26,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.arguments import with_needs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Judgement, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Step
 
 OTHER = "https://10.77.0.12:2380"
 REFUSED = Reply(0, {}, "curl: (7) Connection refused")
@@ -164,7 +164,7 @@ def test_the_new_member_is_proven_by_a_write(monkeypatch: pytest.MonkeyPatch, pr
     monkeypatch.setattr(etcd_quorum_restore, "wait", lambda seconds, attempt, *_: attempt())
     work: Any = Nodes("", kept=True)
     if problem:
-        with pytest.raises(PartFailed, match=problem):
+        with pytest.raises(ScriptFailed, match=problem):
             list(apply(work, restore(has_quorum=False)))
     else:
         lines = [line for part in apply(work, restore(has_quorum=False)) for line in part.lines]
@@ -193,4 +193,4 @@ def test_the_source_is_visited_first_even_if_its_own_member_is_lost() -> None:
         Finding("etcd.quorum_lost", "m1", "critical", "", repair="etcd_quorum_restore"),
         Finding("etcd.member_unreachable", "m2", "critical", ""),
     )
-    assert order(Judgement(findings, (restore(has_quorum=False),), (), ()))["etcd"][:2] == ["m1", "m2"]
+    assert order(Diagnosis(findings, (restore(has_quorum=False),), (), ()))["etcd"][:2] == ["m1", "m2"]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 from builders.captured import captured, changed
+from builders.diagnosed import diagnose
 from builders.etcd_nodes import SILENT, members
-from builders.judged import judge
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -20,7 +20,7 @@ def broken() -> Cluster:
 
 
 def test_the_drop_in_explains_all_members_and_the_fourth_voter_is_mentioned() -> None:
-    silent = [each for each in judge(broken())[0] if each.code == "etcd.member_unreachable"]
+    silent = [each for each in diagnose(broken())[0] if each.code == "etcd.member_unreachable"]
     assert [each.cause for each in silent] == ["kubelet.drop_in_missing@m1"] * 3
     assert "it lists 4 voting members, more than the inventory has; a quorum needs 3" in silent[1].evidence
 
