@@ -5,6 +5,7 @@ from __future__ import annotations
 __all__ = [
     "CERT_UNUSABLE",
     "CONTAINER_UNUSABLE",
+    "KUBELET_CUT_OFF",
     "MEMBER_LOST",
     "NODE_NOT_READY",
     "NO_POD_STARTS",
@@ -17,8 +18,8 @@ CONTAINER_UNUSABLE = ("runtime.image_missing", "runtime.image_damaged", "runtime
 SHARED_KEYS_UNUSABLE = ("pki.ca_differs", "pki.ca_missing", "pki.shared_key_damaged")
 CERT_UNUSABLE = ("pki.ca_expired", "pki.cert_expired", "pki.cert_unreadable", "pki.cert_not_yet_valid")
 MEMBER_LOST = ("etcd.member_data_lost", "etcd.data_inconsistent", "etcd.data_dir_empty", "etcd.member_removed")
-# What makes a node NotReady. The node still looks Ready until its lease has run out, but its functions fail already.
-NODE_NOT_READY = (
+# What keeps a kubelet from following its pods in the API.
+KUBELET_CUT_OFF = (
     "kubelet.node_reset",
     "pki.ca_differs",
     "pki.ca_copy_differs",
@@ -34,6 +35,10 @@ NODE_NOT_READY = (
     "host.address_changed",
     "kubelet.address_outdated",
     "kubelet.host_name_changed",
+)
+# What makes a node NotReady. The node still looks Ready until its lease has run out, but its health tests fail already.
+NODE_NOT_READY = (
+    *KUBELET_CUT_OFF,
     "kubelet.network_config_missing",
     "host.disk_full@critical",
     "host.unreachable",

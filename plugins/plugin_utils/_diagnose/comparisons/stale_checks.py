@@ -12,6 +12,7 @@ from ..common.advice import Advice
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..common.enumerations import briefly
 from ..common.grouping import grouped
+from ..common.shared_causes import KUBELET_CUT_OFF
 from ..views.comparisons import comparison_of, differences_of
 from .files import held_files
 from .occasions import may_have_gone_back
@@ -75,6 +76,7 @@ def _cache_outdated(node: Node, cluster: Cluster) -> Verdict:
     needs=("kubelet",),
     at_boot="may_pass",
     breaks=("start_pod@here",),
+    explained_by=KUBELET_CUT_OFF,
     runbooks=("restore-a-snapshot-of-etcd",),
     advice=Advice(
         "compare the node's containers with its pods in the API, and restart its kubelet; that ends the pods "

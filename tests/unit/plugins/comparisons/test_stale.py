@@ -127,6 +127,12 @@ def test_only_what_is_stale_is_restarted(subject, host, row, code, kind):
     assert not judge(predict(cluster, steps))[0]
 
 
+def test_a_kubelet_without_a_kubeconfig_lacks_its_pods_for_that_reason():
+    cluster = compared(changed(HEALTHY, "w1", "kubelet", standalone="now"), "pods", "w1", NEW)
+    findings, _, _ = decided(cluster)
+    assert findings["node.cache_outdated@w1"].cause == "kubelet.drop_in_missing@w1"
+
+
 def test_a_forgotten_pod_with_data_is_not_ended_unasked_and_keeps_its_service():
     cluster = compared(HEALTHY, "pods", "w1", FORGOTTEN, notes={FORGOTTEN[0]: "emptyDir"})
     cluster = compared(cluster, "services", "w1", RULE)
