@@ -2,7 +2,7 @@
 
     .venv/bin/python tests/bench/run.py [BENCH …] [--runs N] [--profile current]
 
-look      processor time and programs that one inspection costs a node ÷ the probe of December 2026: see look.py
+look      processor time and programs that one inspection costs a node ÷ the probe of December 2026: see inspection.py
 fleet     diagnose of 100 inventory hosts ÷ `ansible -m raw -a true` of the same hosts (forks 20), and peak memory
 calendar  certificate-report of the same 100 hosts ÷ the same
 healthy   recover-power-loss of a healthy 3+1 ÷ one `raw` of them
@@ -183,7 +183,7 @@ def raw_probe(path: Path, folder: Path, text: Path, forks: int = 20) -> str:
 
 
 def _hundred(title: str, folder: Path, runs: int, ours: Callable[[Path], object], sections: Sequence[str]) -> list[str]:
-    """A look at 100 hosts ÷ what sending it takes."""
+    """An inspection of 100 hosts ÷ what sending it takes."""
     path = inventory(folder, 100)
     here: dict[str, list[float]] = {}
     contenders: dict[str, Callable[[], object]] = {

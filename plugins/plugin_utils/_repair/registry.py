@@ -312,7 +312,7 @@ class StepKind(Generic[Args_co]):
     may_fail: bool = False
     # The kind that must follow on the same host, because this one leaves something stopped.
     then: str = ""
-    # A step mends only the connections that were tried, so a second one may follow for those of the canary pods.
+    # A step fixes only the connections that were tried, so a second one may follow for those of the canary pods.
     is_partial: bool = False
     visits: Visits[Args_co] = field(default_factory=Visits)
     undo: Undoing[Args_co] = field(kw_only=True)

@@ -23,7 +23,7 @@ __all__ = ["FURTHER_CORRECTION_KINDS", "try_further_correction", "was_added_to_t
 # These repairs can always take their change back. config_revert cannot once it has started a component that was down.
 FURTHER_CORRECTION_KINDS = ("packet_path", "firewall_allow", "connection_setting", "network_revert", "object_change")
 _MOST = 4  # changes in one trial
-_NOTE = "partners"
+_NOTE = "additions"
 
 
 class _Tried(NamedTuple):

@@ -13,7 +13,7 @@
     - kuberevive_canary_pods | kuberevive.cluster.typed('bool')
     - inventory_hostname in survey_diagnosis.canary_on
 
-- name: Test the functions of the cluster, and wait for those that are coming back
+- name: Make the health tests, and wait for those that are coming back
   ansible.builtin.import_tasks: inspect.yml
   vars:
     survey_show: nothing

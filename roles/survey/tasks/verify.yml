@@ -20,7 +20,7 @@
     - not survey_next_boot | default(false) # those repairs restart nothing
   register: survey_settled
 
-- name: Prove the functions of the cluster
+- name: Prove that the health tests pass
   ansible.builtin.include_tasks: health_tests.yml
   when:
     - not ansible_check_mode

@@ -33,7 +33,7 @@ ROLES = sorted(path.name for path in (ROOT / "roles").iterdir() if path.is_dir()
 
 registry.load()
 KINDS = sorted(registry.KINDS)
-# As data flows: facts are read, put together, judged, planned, done. No stage imports a later one.
+# As data flows: facts are read, put together, diagnosed, planned, done. No stage imports a later one.
 STAGES = (
     *("__init__", "_typed", "_sh", "codec", "_inspect", "model", "_diagnose", "_backup", "_salvage", "_transport"),
     *("_repair", "_run", "_report", "_actions", "_procedures"),

@@ -406,8 +406,8 @@ def _pair(line: str) -> tuple[str, str]:
 
 
 def _freeable(line: str) -> Freeable:
-    __, rung, files, size, mount = line.split(" ", 4)
-    return Freeable(mount, rung, int(files), int(size))
+    __, level, files, size, mount = line.split(" ", 4)
+    return Freeable(mount, level, int(files), int(size))
 
 
 def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:

@@ -17,7 +17,7 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step[SettingArgs]) -> Iterator[StepResult]:
-    """Change one file after the other. Stop if the partner of an earlier change has corrected the other files."""
+    """Change one file after the other. Stop if an addition to an earlier change has corrected the other files."""
     for number, each in enumerate(step.args["changes"]):
         if number and was_added_to_trial(work, step):
             return

@@ -28,7 +28,7 @@ def test_a_rejected_login_is_not_blamed_on_a_new_image():
 
 
 @pytest.mark.parametrize("error", ["bird: Mesh_10_0_0_2: Error: Hold timer expired", "bird: Cannot open a socket"])
-def test_routine_lines_of_bird_are_no_complaint(error):
+def test_routine_lines_of_bird_are_no_error(error):
     lines = (error, "bird: Mesh_10_0_0_2: State changed to start", "bird: Reconfigured")
     world = World("", "calico-node").down("Running")
     world.logs = [f"\n{ago(20)} stdout F ".join(lines)]

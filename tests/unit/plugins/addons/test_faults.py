@@ -127,7 +127,7 @@ class World:
         return found and [line for each in edits_for(found, self.cluster) for line in each.diff[1:]]
 
 
-def test_a_healthy_cluster_gets_no_second_look():
+def test_a_healthy_cluster_gets_no_follow_up_read():
     assert nodes_to_ask(healthy(), ()) == {}
 
 

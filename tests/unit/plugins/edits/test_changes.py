@@ -70,7 +70,7 @@ class Run:
         self.asked.append((host, section))
         return answer(host, section)
 
-    def look(self, findings=FINDINGS):
+    def read_history(self, findings=FINDINGS):
         read_once("history", None, self.store, self.cluster, findings)
         return self.cluster
 
@@ -116,27 +116,27 @@ def taken_back(text, found):
 
 
 def test_no_node_is_asked_without_a_problem(run):
-    assert [each.history for each in run.look(()).nodes] == [None, None]
+    assert [each.history for each in run.read_history(()).nodes] == [None, None]
     assert run.asked == []
 
 
 def test_a_node_is_read_once_until_a_step_has_overwritten_a_file(run):
-    run.look()
-    run.look()
+    run.read_history()
+    run.read_history()
     assert sorted(run.asked) == [("m1", "changes"), ("m1", "stored"), ("w1", "changes")]
     run.store.add_step(StepReport("kubelet_flags", "w1", "", (), "done", backup="/somewhere"))
-    run.look()
+    run.read_history()
     assert run.asked[3:] == [("w1", "changes")]
 
 
 def test_a_look_that_fails_is_reported(run, monkeypatch):
     monkeypatch.setattr(history_read, "_ask", lambda *_: "no answer within 300 s")
-    text = as_text(Diagnosis(FINDINGS, (), (), ()), run.look(), show="diagnosis", columns=200)
+    text = as_text(Diagnosis(FINDINGS, (), (), ()), run.read_history(), show="diagnosis", columns=200)
     assert "m1, w1: its configuration could not be read: no answer within 300 s" in text
 
 
 def test_a_manifest_that_does_not_parse_is_compared_with_the_mirror_pod(run):
-    assert suspects(run.look(), "m1", "kube-apiserver") == [
+    assert suspects(run.read_history(), "m1", "kube-apiserver") == [
         ("mirror_pod", "kube-apiserver.yaml", 17, "--authorization-mode"),
         ("mirror_pod", "kube-apiserver.yaml", 35, "--secure-port"),
     ]
@@ -144,7 +144,7 @@ def test_a_manifest_that_does_not_parse_is_compared_with_the_mirror_pod(run):
 
 @pytest.mark.parametrize("component", ["etcd", "kube-controller-manager", "kube-scheduler", "kubelet"])
 def test_an_unchanged_file_is_the_same_as_what_the_cluster_has_stored(run, component):
-    cluster = run.look()
+    cluster = run.read_history()
     references = changes_of(cluster, cluster.node("m1"), component).references
     assert [each.differences for each in references] == [()]
 
@@ -168,14 +168,14 @@ def test_an_unchanged_file_is_the_same_as_what_the_cluster_has_stored(run, compo
 )
 def test_taking_back_the_differences_from_the_mirror_pod_gives_the_old_manifest(run, old, new, key):
     text = GOOD.replace(old, new, 1)
-    cluster = with_file(run.look(), "m1", "kube-scheduler", SCHEDULER, text=text)
+    cluster = with_file(run.read_history(), "m1", "kube-scheduler", SCHEDULER, text=text)
     found = [one for __, one in changes_of(cluster, cluster.node("m1"), "kube-scheduler").suspects]
     assert found[0].key == key
     assert taken_back(text, found) == GOOD
 
 
 def test_a_worker_is_compared_with_the_control_plane_node(run):
-    cluster = run.look()
+    cluster = run.read_history()
     assert [line for __, __, line, __ in suspects(cluster, "w1", "runtime")] == [12, 13, 15, 16, 17, 18]
     assert {found[1:] for found in suspects(cluster, "w1", "kubelet")} == {
         ("kubeadm-flags.env", 1, "--max-podz"),
@@ -197,7 +197,7 @@ def test_a_file_that_the_peer_has_not_loaded_is_no_reference():
 
 
 def test_a_copy_made_for_the_edit_comes_before_the_peer_and_ours_after_it(run):
-    cluster, path = run.look(), "/etc/containerd/config.toml"
+    cluster, path = run.read_history(), "/etc/containerd/config.toml"
     file = next(each for each in cluster.node("w1").history.files["runtime"] if each.path == path)
     copies = tuple(ConfigFile(p, "toml", "ok", "0", file.changed - 9, "x = 1") for p in (f"/b{path}", f"{path}.bak"))
     cluster = with_history(cluster, "w1", copies={path: copies})
@@ -206,7 +206,7 @@ def test_a_copy_made_for_the_edit_comes_before_the_peer_and_ours_after_it(run):
 
 
 def test_a_container_that_still_runs_has_the_earlier_flags(run):
-    cluster = run.look()
+    cluster = run.read_history()
     command = tuple(row.removeprefix("    - ") for row in GOOD.split("\n")[11:17])
     text = GOOD.replace("--leader-elect=true", "--leader-elect=maybe")
     cluster = with_file(cluster, "m1", "kube-scheduler", SCHEDULER, text=text)
@@ -215,7 +215,7 @@ def test_a_container_that_still_runs_has_the_earlier_flags(run):
 
 
 def test_an_edit_that_has_worked_for_days_is_no_suspect(run):
-    cluster = run.look()
+    cluster = run.read_history()
     own = cluster.node("m1").history
     cluster = with_history(cluster, "m1", now=own.now + 5 * 86400)
     assert suspects(cluster, "m1", "kube-apiserver"), "it has not been ready since the edit"
@@ -291,13 +291,13 @@ def test_the_flags_of_a_replaced_member_explain_nothing_while_it_runs(run, monke
     edit = Changes((file,), (), (Reference("backup", "/b", (file.path,), found),), (file.path,))
     monkeypatch.setattr(changed, "changes_of", lambda cluster, node, name: edit if name == "etcd" else Changes())
     monkeypatch.setattr(changed, "broken", lambda cluster, node: ())
-    (told,) = with_changes((Finding("runtime.image_missing", "m1", "critical", "no image"),), run.look())
+    (told,) = with_changes((Finding("runtime.image_missing", "m1", "critical", "no image"),), run.read_history())
     assert (told.summary != "no image") == is_named
 
 
 def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(run):
     disk = Finding("host.disk_full", "m1", "critical", "the disk is full")
-    found = with_changes((disk, FINDINGS[0]), run.look())
+    found = with_changes((disk, FINDINGS[0]), run.read_history())
     assert [each.summary for each in found] == [
         "the disk is full",
         "kube-apiserver does not answer; changed shortly before: --authorization-mode (line 17), "
@@ -308,18 +308,18 @@ def test_the_root_cause_names_the_line_unless_it_has_nothing_to_do_with_edits(ru
 
 def test_of_several_edits_a_finding_names_the_one_that_its_evidence_mentions(run):
     finding = Finding("kubelet.down", "w1", "critical", "down", ("cannot load /etc/kubernetes/kubelet.conf",))
-    assert with_changes((finding,), run.look())[0].summary.endswith("(line 5) in /etc/kubernetes/kubelet.conf")
+    assert with_changes((finding,), run.read_history())[0].summary.endswith("(line 5) in /etc/kubernetes/kubelet.conf")
 
 
 def test_without_a_reference_the_finding_names_the_file(run):
-    cluster = with_history(run.look(), "w1", peers={})
+    cluster = with_history(run.read_history(), "w1", peers={})
     assert with_changes(FINDINGS[1:], cluster)[0].summary.endswith("before: /etc/containerd/config.toml")
 
 
 def test_a_change_is_not_blamed_for_what_it_cannot_cause(run):
     expired = Finding("kubelet.client_cert_expired", "w1", "critical", "expired")
-    assert with_changes((expired,), run.look()) == (expired,)
-    only_dated = with_history(run.look(), "w1", peers={})
+    assert with_changes((expired,), run.read_history()) == (expired,)
+    only_dated = with_history(run.read_history(), "w1", peers={})
     for code in ("runtime.image_missing", "etcd.member_data_lost"):
         finding = Finding(code, "w1", "critical", "gone")
         assert with_changes((finding,), only_dated) == (finding,)
@@ -327,7 +327,7 @@ def test_a_change_is_not_blamed_for_what_it_cannot_cause(run):
 
 def test_a_manifest_that_a_repair_holds_was_not_edited(run):
     held = "/etc/kubernetes/kuberevive-held/kube-apiserver.yaml"
-    cluster = run.look()
+    cluster = run.read_history()
     files = cluster.node("m1").history.files
     cluster = with_history(
         cluster, "m1", files={**files, "kube-apiserver": (replace(files["kube-apiserver"][0], path=held),)}
@@ -336,13 +336,13 @@ def test_a_manifest_that_a_repair_holds_was_not_edited(run):
 
 
 def test_a_file_that_is_empty_is_not_listed_line_by_line(run):
-    cluster = with_file(run.look(), "m1", "kube-apiserver", API, state="empty", text="")
+    cluster = with_file(run.read_history(), "m1", "kube-apiserver", API, state="empty", text="")
     assert with_changes(FINDINGS[:1], cluster) == FINDINGS[:1]
     assert " lines are missing\n" in as_text(Diagnosis(FINDINGS, (), (), ()), cluster, show="diagnosis")
 
 
 def test_the_terminal_the_page_and_report_json_have_the_diff(run, tmp_path):
-    text = run.look().node("m1").history.files["kube-apiserver"][0].text.replace("mode=Node", "mode=<b>\x1b")
+    text = run.read_history().node("m1").history.files["kube-apiserver"][0].text.replace("mode=Node", "mode=<b>\x1b")
     cluster = with_file(run.cluster, "m1", "kube-apiserver", API, text=text)
     diagnosis = Diagnosis(FINDINGS, (), (), ())
     for is_full in (False, True):

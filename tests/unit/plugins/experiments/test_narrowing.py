@@ -324,7 +324,7 @@ def test_a_key_is_only_deleted_with_a_proof_and_a_consent(experiments, is_delete
 @pytest.mark.parametrize(
     ("step", "garbage", "is_stuck"), [("done", "collected", False), ("done", "", True), ("refused", "collected", True)]
 )
-def test_the_complaint_of_the_garbage_collector_ends_with_the_deletion_and_a_proof(step, garbage, is_stuck):
+def test_the_error_of_the_garbage_collector_ends_with_the_deletion_and_a_proof(step, garbage, is_stuck):
     controllers = tuple(replace(c, collector_line="timed out") for c in settled().node("m1").controllers.controllers)
     cluster = changed(settled(), "m1", "controllers", controllers=controllers)
     cluster = replace(

@@ -242,7 +242,7 @@ def test_two_ready_pods_must_not_share_an_address(other, is_found):
     assert found == ([("node.pod_address_shared", (f"{WEB.address}: {WEB.name}, shop/second",))] if is_found else [])
 
 
-def test_after_the_canaries_only_the_causes_of_failed_functions_are_repaired_and_only_once():
+def test_after_the_canaries_only_the_causes_of_failed_health_tests_are_repaired_and_only_once():
     findings = (
         Finding("node.canary_failed", "w1", "critical", "", cause="host.disk_full@w1"),
         Finding("host.disk_full", "w1", "critical", ""),
@@ -286,7 +286,7 @@ def test_a_path_that_was_opened_is_also_opened_for_the_nodes_that_only_have_a_ca
 @pytest.mark.parametrize(
     ("severity", "settling", "seconds"), [("critical", True, 240), ("critical", False, 0), ("warning", True, 0)]
 )
-def test_a_starting_pod_is_waited_for_although_all_functions_work(code, severity, settling, seconds):
+def test_a_starting_pod_is_waited_for_although_all_health_tests_pass(code, severity, settling, seconds):
     cluster = replace(asked(GOOD), attempts={("kubelet_start", "w1"): "done"})
     diagnosis = replace(diagnosed(cluster), findings=(Finding(code, "w1", severity, "", settling=settling),))
     assert proving.patience(diagnosis, cluster, 240) == seconds

@@ -81,8 +81,8 @@ class Lab:
     def cluster(self, pressure, allow):
         call = f"""rows=$(kr_freeable {self.root} 9); echo "$rows" | grep .; echo @
         for lister in oldest largest; do echo "$rows" | kr_freeable_$lister {self.root}; done"""
-        ladder, listed = self.sh(("reclaimable.sh",), call, audit=self.audit).stdout.split("@\n", 1)
-        rows = [line.split("\t") for line in ladder.splitlines()]
+        freeable, listed = self.sh(("reclaimable.sh",), call, audit=self.audit).stdout.split("@\n", 1)
+        rows = [line.split("\t") for line in freeable.splitlines()]
         mount = str(self.root)
         files = candidates(listed.splitlines())
         disk = Disk(mount, "disk", "ext4", SIZE * MIB, self.free * MIB, INODES, self.inodes_free, False)

@@ -194,8 +194,8 @@ def test_disk_step_says_what_it_frees_and_its_effect_is_seen() -> None:
 
 def test_the_finding_says_in_words_what_each_cleanup_level_frees() -> None:
     script = Path(facts.__file__).parents[2] / "_sh" / "reclaimable.sh"
-    rungs = sorted(set(re.findall(r'"(\d) ([a-z]+)', script.read_text(encoding="utf-8"))))
-    full = replace(disk(free=0), freeable=tuple(Freeable("/", name, 20_000, GIB) for _, name in rungs))
+    levels = sorted(set(re.findall(r'"(\d) ([a-z]+)', script.read_text(encoding="utf-8"))))
+    full = replace(disk(free=0), freeable=tuple(Freeable("/", name, 20_000, GIB) for _, name in levels))
     assert [line.removeprefix("can be freed: ") for line in found(node(full))[0].evidence[1:]] == [
         "1.0 GiB of cached packages",
         "1.0 GiB of rotated logs",

@@ -41,7 +41,7 @@ def path_repair(*edits, endpoints=(API,)):
         ([held("lo")], f"ip addr del {API}/32 dev lo"),
     ],
 )
-def test_what_keeps_one_node_from_the_balancer_is_mended(edits, command):
+def test_what_keeps_one_node_from_the_balancer_is_corrected(edits, command):
     found = path_repair(*edits)
     assert not found.left
     assert [by_hand(lost)[: len(command)] for lost in found.corrected] == [command]

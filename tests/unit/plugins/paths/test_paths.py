@@ -84,7 +84,7 @@ def broken(cluster):
     return paths(cluster)[0].broken
 
 
-def test_a_healthy_cluster_gets_no_second_look():
+def test_a_healthy_cluster_gets_no_follow_up_read():
     assert failed.to_ask(HEALTHY) == {}
 
 

@@ -77,19 +77,19 @@ def test_ready_pods_that_got_a_useless_change_are_replaced_again(monkeypatch):
     assert done == ["patch", "evict"] * 2
 
 
-def test_a_pod_that_exits_at_a_second_mistake_gets_a_partner(monkeypatch):
+def test_a_pod_that_exits_at_a_second_mistake_gets_an_addition(monkeypatch):
     sent, blamed = [], []
 
     def answers(script, args, host):
         if script == "pod_replace":
-            return f"pod namespace=a&kind=ReplicaSet&owner=dns-5d&ready={'partner' in sent}\n@done\n"
+            return f"pod namespace=a&kind=ReplicaSet&owner=dns-5d&ready={'addition' in sent}\n@done\n"
         sent.append("patch")
         return "@changed\n@done\n"
 
     def addition(work, trials):
         findings = [Finding("addon.failing", host, "warning", "", about=f"a/{host}") for host in ("dns", "other")]
         blamed.extend(trials[0].criterion.blamed(captured("current", "healthy"), findings))
-        sent.append("partner")
+        sent.append("addition")
         return StepResult(changed=True)
 
     for module in (trial, object_change_apply):
@@ -100,7 +100,7 @@ def test_a_pod_that_exits_at_a_second_mistake_gets_a_partner(monkeypatch):
     requests = [_request(ObjectEdit(PATH, (Field("/data/a", "1", "2"),), awaits="a/dns"))]
     step = planned("object_change", {"master": "m1", "requests": requests, "functions": []})
     assert not list(object_change_apply.apply(work, step))[-1].failed
-    assert (sent, blamed) == (["patch", "partner"], ["addon.failing@dns"])
+    assert (sent, blamed) == (["patch", "addition"], ["addon.failing@dns"])
 
 
 def test_a_deleted_object_comes_back_and_a_concurrent_change_refuses(tmp_path, shell):

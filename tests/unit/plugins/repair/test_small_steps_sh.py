@@ -35,7 +35,7 @@ def test_audit_logs_are_never_freed_wherever_they_lie(shell: list[str], tmp_path
         "huge.log",
     )
     found = "\n".join(f"900000 0 /var/log/{name}" for name in names)
-    stand_ins = f"kr_freeable_roots() {{ echo /var/log; }}\nkr_limit() {{ echo '{found}'; }}\nkr_ladder / 1"
+    stand_ins = f"kr_freeable_roots() {{ echo /var/log; }}\nkr_limit() {{ echo '{found}'; }}\nkr_freeable / 1"
     done = run(shell, tmp_path, "reclaimable.sh", stand_ins)
     freed = [line.split("\t")[3] for line in done.stdout.splitlines() if "\t" in line]
     assert freed == ["/var/log/syslog.1", "/var/log/huge.log"]

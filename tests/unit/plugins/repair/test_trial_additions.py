@@ -119,7 +119,7 @@ def test_all_are_taken_back_if_they_do_not_help_together():
     assert "was taken back" in result["msg"]
 
 
-def test_a_partner_without_consent_is_asked_for_with_its_diff():
+def test_an_addition_without_consent_is_asked_for_with_its_diff():
     run = Run(("resolver", "corefile"), unallowed=["corefile"])
     report = run.start("resolver")["kuberevive"]
     assert run.log == [("make", "resolver", "w1"), ("back", "resolver", "w1")]
@@ -143,20 +143,20 @@ def test_the_question_of_a_third_correction_is_not_lost():
     ],
     ids=["another failure", "--limit", "--tags", "--skip-tags"],
 )
-def test_what_is_no_partner(faults, outside, variables):
+def test_what_is_no_addition(faults, outside, variables):
     run = Run(faults, outside=outside)
     assert run.start("resolver", **variables)["failed"]
     assert {fault for __, fault, __ in run.log} == {"resolver"}
 
 
-def test_a_planned_step_is_not_made_again_after_it_was_a_partner():
+def test_a_planned_step_is_not_made_again_after_it_was_an_addition():
     run, waiting = Run(("cni", "corefile")), step_for("corefile")
     run.start("cni")
     assert (run.start(waiting)["changed"], len(run.log), len(run.reports())) == (False, 2, 2)
     assert run.start("corefile")["changed"], "a step of a later plan is"
 
 
-def test_a_step_that_runs_elsewhere_or_has_failed_as_a_partner_is_not_tried():
+def test_a_step_that_runs_elsewhere_or_has_failed_as_an_addition_is_not_tried():
     run = Run(("resolver", "corefile", "unknown"))
     with RunStore.of_this_run().running(step_for("corefile")):
         run.start("resolver")

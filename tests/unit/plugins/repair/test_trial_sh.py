@@ -9,11 +9,11 @@ import pytest
 from builders.small_steps import Machine
 
 TRY = """
-KR_TRIAL={root}/data KR_BIN_PLACES='{places}'
+KR_TEST_DIR={root}/data KR_BIN_PLACES='{places}'
 kr_make_bin
-cp {root}/bin/etcdutl "$KR_TRIAL/bin/"
+cp {root}/bin/etcdutl "$KR_TEST_DIR/bin/"
 kr_find_restorer && kr_value tool "$KR_RESTORES"
-kr_remove_test "$KR_TRIAL" 2>/dev/null
+kr_remove_test "$KR_TEST_DIR" 2>/dev/null
 """
 
 

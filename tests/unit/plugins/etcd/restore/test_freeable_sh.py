@@ -56,14 +56,14 @@ KEPT = (
 )
 
 
-def ladder(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = "") -> dict[str, str]:
+def candidates(shell: list[str], names: tuple[str, ...], age: int = 0, audit: str = "") -> dict[str, str]:
     """Path below /var/log to level, of files of 1 GB that are so many seconds old (0: of 1970). audit: KR_ARG_AUDIT."""
     written = int(time.time()) - age if age else 0
     found = "\n".join(f"2000000 {written} /var/log/{name}" for name in names)
     awk = 'awk() { busybox awk "$@"; }' if shell[0] == "busybox" else ""
     stand_ins = (
-        f"{awk}\nkr_ladder_roots() {{ echo /var/log; }}\nkr_limit() {{ echo {shlex.quote(found)}; }}\n"
-        f"KR_ARG_AUDIT={audit}\nkr_ladder / 1"
+        f"{awk}\nkr_freeable_roots() {{ echo /var/log; }}\nkr_limit() {{ echo {shlex.quote(found)}; }}\n"
+        f"KR_ARG_AUDIT={audit}\nkr_freeable / 1"
     )
     text = "\n".join([sh_text("reclaimable.sh"), stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
@@ -76,8 +76,8 @@ def take(how: str, log: Path) -> str:
 
 
 def test_what_rotation_made_is_removed_and_nothing_else(shell: list[str]) -> None:
-    found = ladder(shell, ROTATED + KEPT)
-    assert {n for n, rung in found.items() if rung == "1 rotated"} == set(ROTATED) - {"vmware-vmsvc-root.log"}
+    found = candidates(shell, ROTATED + KEPT)
+    assert {n for n, level in found.items() if level == "1 rotated"} == set(ROTATED) - {"vmware-vmsvc-root.log"}
     assert found["vmware-vmsvc-root.log"] == "5 system"  # the one that is being written is emptied last of all
     assert set(found) & set(KEPT) == {"lone-7.log"}
     assert found["lone-7.log"] == "5 system"  # no others like it: it is a log, not a rotated one
@@ -87,8 +87,8 @@ def test_an_audit_log_is_evidence_whatever_it_is_called(shell: list[str]) -> Non
     """A full disk ends kube-apiserver, and then nobody has the file open that --audit-log-path names."""
     log = ("k8s/requests.log", "k8s/requests-2025-01-01T00-00-00.000.log", "k8s/requests.log.1")
     others = ("k8s/requests2.log", "requests.log.1")
-    assert set(ladder(shell, log + others)) == set(log + others)
-    assert set(ladder(shell, log + others, audit="/var/log/k8s/requests.log")) == set(others)
+    assert set(candidates(shell, log + others)) == set(log + others)
+    assert set(candidates(shell, log + others, audit="/var/log/k8s/requests.log")) == set(others)
 
 
 @pytest.mark.parametrize(("rc", "unfinished"), [(0, False), (1, False), (124, True), (143, True)])
@@ -106,12 +106,15 @@ return {rc} ;; esac
     ladder_sh = sh_text("reclaimable.sh").replace("/var/spool/postfix/maildrop", str(tmp_path))
     text = "\n".join([ladder_sh, stand_ins])
     done = subprocess.run([*shell, "-s"], input=text, capture_output=True, text=True, check=True)
-    rungs = [line.split("\t")[0] for line in done.stdout.splitlines()]
-    assert rungs == [*(["1 rotated"] if search == "kr_freeable / 1" else []), *(["9 unfinished"] if unfinished else [])]
+    levels = [line.split("\t")[0] for line in done.stdout.splitlines()]
+    assert levels == [
+        *(["1 rotated"] if search == "kr_freeable / 1" else []),
+        *(["9 unfinished"] if unfinished else []),
+    ]
 
 
 def test_what_was_rotated_today_goes_late(shell: list[str]) -> None:
-    assert set(ladder(shell, ("syslog.1", "vmware-1.log", "vmware-2.log"), age=3600).values()) == {"4 recent"}
+    assert set(candidates(shell, ("syslog.1", "vmware-1.log", "vmware-2.log"), age=3600).values()) == {"4 recent"}
 
 
 @pytest.mark.parametrize("by", ["other", "logger", "nobody"])
