@@ -90,7 +90,7 @@ class Node:
     distribution: str = ""
     # Layer -> when it was read, if that was before seen_at.
     kept_from: dict[str, datetime] = field(default_factory=dict)
-    # Recent changes, read by the follow-up read; None if the node has no problem or that look failed.
+    # Recent changes, from a follow-up read; None if the node has no problem or that read failed.
     history: History | None = None
     # What is set up on the machine: kubelet, kubernetes, control-plane, etcd, standalone.
     runs: tuple[str, ...] = ()
@@ -100,9 +100,9 @@ class Node:
     listed_as: tuple[str, ...] = ()
     # Missing tools without which no layer could be inspected.
     lacks: tuple[str, ...] = ()
-    # What the follow-up read read about failed connections; None if none concerns this node.
+    # What the follow-up read has found about failed connections; None if none concerns this node.
     traces: Traces | None = None
-    # What the follow-up read has read about add-ons since the last inspection; None if nothing called for that.
+    # What the follow-up read has found about add-ons since the last inspection; None if nothing called for that.
     addons: AddonFacts | None = None
     # What the next boot will use; only check-reboot reads it.
     boot: BootFacts | None = None

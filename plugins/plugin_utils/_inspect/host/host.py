@@ -85,12 +85,12 @@ class CrowdedDirectory:
 
 @dataclass(frozen=True)
 class Freeable:
-    """What one cleanup level (rung, see reclaimable.sh) would free on one nearly full file system."""
+    """What one cleanup level (see reclaimable.sh) would free on one nearly full file system."""
 
     mount: str
     # package | rotated | journal | container | recent | system | coredump | record | security | archive (a rotated
     # security log) | mail, or "unfinished" if the search took too long
-    rung: str
+    rung: str  # the cleanup level; evidence archives store it under this name
     files: int
     # bytes
     size: int
@@ -406,8 +406,8 @@ def _pair(line: str) -> tuple[str, str]:
 
 
 def _freeable(line: str) -> Freeable:
-    __, rung, files, size, mount = line.split(" ", 4)
-    return Freeable(mount, rung, int(files), int(size))
+    __, level, files, size, mount = line.split(" ", 4)
+    return Freeable(mount, level, int(files), int(size))
 
 
 def _counted(lines: tuple[str, ...]) -> list[tuple[int, str]]:
