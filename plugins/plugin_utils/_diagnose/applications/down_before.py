@@ -32,9 +32,9 @@ def down_before(diagnosis: Diagnosis, cluster: Cluster, before: Mapping[str, int
     findings = tuple(finding for finding in diagnosis.critical if _is_of_application(finding, cluster))
     if before is None:
         return findings
-    unexcused = (name for name, account in accounts(cluster).items() if not account.own_fault)
+    without_proof = (name for name, account in accounts(cluster).items() if not account.own_fault)
     failing = failures(diagnosis, cluster)
-    if any(name in failing and name not in before for name in unexcused):  # even if that is no finding
+    if any(name in failing and name not in before for name in without_proof):  # even if that is no finding
         return ()
     return tuple(finding for finding in findings if _is_no_worse(finding, cluster, before))
 
