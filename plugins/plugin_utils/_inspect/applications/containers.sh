@@ -16,9 +16,9 @@ kr_linked_starts() {
     sed -n "s|$link -> $target|start \\1 \\2 \\3 \\4 \\5|p"
 }
 
-# kr_is_released DIRECTORY: succeed if the pod has had volumes, and has none left. A kubelet only takes them away from a
-# pod that it will never start again. This looks into no volume, because that may hang.
-kr_is_released() {
+# kr_has_lost_volumes DIRECTORY: succeed if the pod has had volumes, and has none left. A kubelet only takes them away
+# from a pod that it will never start again. This looks into no volume, because that may hang.
+kr_has_lost_volumes() {
   local directory
   directory=$1
   set -- "$directory"/volumes/*
@@ -31,7 +31,7 @@ kr_is_released() {
 kr_report_pod() {
   local container
   echo "pod ${1##*/}"
-  ! kr_is_released "$1" || echo "released ${1##*/}"
+  ! kr_has_lost_volumes "$1" || echo "released ${1##*/}"
   for container in "$1"/containers/*; do
     [ ! -d "$container" ] || echo "container ${1##*/} ${container##*/}"
   done
