@@ -36,7 +36,7 @@ ENDS = ("healthy", "refused", "partly")  # all repaired | nothing changed but by
 # That a function or a workload fails may follow from any fault, as long as the finding names its cause.
 SYMPTOMS = (
     *("node.pod_network_broken", "node.logs_unavailable", "node.canary_failed", "network.service_rules_missing"),
-    *("workload.down", "workload.node_at_fault"),
+    *("workload.down", "workload.node_at_fault", "workload.needed_down"),
 )
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from .._typed.values import role
-from ..model import Cluster, Finding, Judgement
+from ..model import Cluster, Finding, Judgement, by_key
 from .applications.required import URLS, WORKLOADS
 from .common.checklist import CHECKS
 from .common.health_tests import SYMPTOMS, broken_by
@@ -98,15 +98,15 @@ def _why_not_now(finding: Finding) -> str:
 
 def set_aside(judgement: Judgement) -> Judgement:
     """Move the accepted findings out of the judgement's findings. What follows from one names it in its evidence."""
-    accepted = {finding.id: finding for finding in judgement.findings if finding.accepted}
+    accepted = by_key(finding for finding in judgement.findings if finding.accepted)
     if not accepted:
         return judgement
 
     def unlinked(finding: Finding) -> Finding:
-        if (cause := accepted.get(finding.cause)) is None:
+        if (cause := accepted.get(finding.cause_key)) is None:
             return finding
-        remark = f"this follows from {cause.code} on {cause.host}, which is not repaired while it is in {ACCEPT}"
-        return replace(finding, cause="", evidence=(remark, *finding.evidence))
+        remark = f"this follows from {cause.code} on {cause.place}, which is not repaired while it is in {ACCEPT}"
+        return replace(finding.following(None), evidence=(remark, *finding.evidence))
 
     return replace(
         judgement,

@@ -13,11 +13,13 @@ The first match wins, so the most direct cause comes first.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 
-from ..model import LAYERS, Cluster, Finding, Node, Severity, once
+from ..model import LAYERS, Cluster, Finding, Node, Severity, by_key, once
 from .applications.accounts import account_of
+from .applications.following import CODES as OF_WORKLOADS
 from .common.health_tests import with_breakers
 from .common.node_gates import is_critical, is_out_of_inodes
 from .comparisons.files import held_files
@@ -98,9 +100,15 @@ def link(
         found = found or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
         return found or _in_kernel(f, first, cluster, is_proven=False)
 
-    linked = tuple(replace(f, cause="" if f.cause == f.id else cause_of(f)) for f in findings)
-    worst = _worst(linked)
-    return tuple(sorted(_with_failure_lines(linked, cluster), key=lambda f: _order(f, worst.get(f.id, f.severity))))
+    linked = tuple(replace(f, cause="" if f.cause_key == f.id else cause_of(f)) for f in findings)
+    worst, known = _worst(linked), by_key(linked)
+    effects = Counter(cause.key for finding in linked for cause in causes_of(finding, known))
+
+    def order(finding: Finding) -> tuple[int, int, int, str, int, str, str]:
+        servers = sum(bool(cause.cause) for cause in causes_of(finding, known) if cause.code in OF_WORKLOADS)
+        return _order(finding, _severity(finding, worst), servers, effects[finding.key])
+
+    return tuple(sorted(_with_failure_lines(linked, cluster), key=order))
 
 
 def _wrong_setting(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:
@@ -185,25 +193,27 @@ def with_worst_severity(findings: tuple[Finding, ...]) -> tuple[Finding, ...]:
     Repairs are chosen before this, by a finding's own severity.
     """
     worst = _worst(findings)
-    return tuple(
-        replace(f, severity=min(f.severity, worst.get(f.id, f.severity), key=_SEVERITY.__getitem__)) for f in findings
-    )
+    return tuple(replace(finding, severity=_severity(finding, worst)) for finding in findings)
+
+
+def _severity(finding: Finding, worst: Mapping[str, Severity]) -> Severity:
+    return min(finding.severity, worst.get(finding.key, finding.severity), key=_SEVERITY.__getitem__)
 
 
 def causes_of(finding: Finding, known: Mapping[str, Finding]) -> Iterator[Finding]:
-    """Yield the finding's chain of causes, the nearest first. `known` has the findings by id."""
-    seen = {finding.id}
-    while finding.cause in known and finding.cause not in seen:
-        seen.add(finding.cause)
-        finding = known[finding.cause]
+    """Yield the finding's chain of causes, the nearest first. `known` is a result of by_key."""
+    seen = {finding.key}
+    while (cause := known.get(finding.cause_key)) is not None and cause.key not in seen:
+        seen.add(cause.key)
+        finding = cause
         yield finding
 
 
 def _worst(findings: tuple[Finding, ...]) -> dict[str, Severity]:
-    """Map the id of each finding that has consequences to the highest severity among them."""
-    known = {f.id: f for f in findings}
+    """Map the key of each finding that has consequences to the highest severity among them."""
+    known = by_key(findings)
     by_rising_severity = sorted(findings, key=lambda f: -_SEVERITY[f.severity])
-    return {cause.id: each.severity for each in by_rising_severity for cause in causes_of(each, known)}
+    return {cause.key: each.severity for each in by_rising_severity for cause in causes_of(each, known)}
 
 
 def _own_failures(code: str, host: str, cluster: Cluster) -> list[Failure]:
@@ -217,7 +227,7 @@ def _with_failure_lines(findings: tuple[Finding, ...], cluster: Cluster) -> list
 
     The operator reads the causes first.
     """
-    known = {f.id: f for f in findings}
+    known = by_key(findings)
     lines: dict[str, list[str]] = {}
     for each in findings:
         own = [line for failure in _own_failures(each.code, each.host, cluster) for line in failure.lines]
@@ -236,10 +246,9 @@ def without(
 ) -> tuple[Finding, ...]:
     """Remove the findings in `gone`. A finding that loses its cause gets the next one, or becomes a root cause."""
     left = [f for f in findings if f not in gone]
-    lost = {f.id for f in gone} - {f.id for f in left}
-    return link(
-        tuple(replace(f, cause="" if f.cause in lost else f.cause or f.id) for f in left), cluster, explained_by
-    )
+    lost = by_key(gone).keys() - by_key(left).keys()
+    kept = (f.following(None) if f.cause_key in lost else replace(f, cause=f.cause or f.id) for f in left)
+    return link(tuple(kept), cluster, explained_by)
 
 
 def _first(findings: tuple[Finding, ...], cluster: Cluster) -> dict[tuple[str, str, str], str]:
@@ -310,13 +319,19 @@ def _is_on_missing_mount(finding: Finding, cluster: Cluster) -> bool:
     )
 
 
-def _order(finding: Finding, worst: Severity) -> tuple[int, int, int, str, str]:
-    """Return a finding's sort key: root causes first, then by severity, layer, code and host."""
+def _order(finding: Finding, worst: Severity, servers: int, effects: int) -> tuple[int, int, int, str, int, str, str]:
+    """Return a finding's sort key: root causes first, then by severity, layer, code and host.
+
+    A workload comes after the `servers` between it and its root cause, and before workloads with fewer `effects`.
+    """
     layer = finding.code.partition(".")[0].replace("network", "host")
+    is_of_workload = finding.code in OF_WORKLOADS
     return (
-        1 if finding.cause else 0,
-        min(_SEVERITY[finding.severity], _SEVERITY[worst]),
+        1 + servers if finding.cause else 0,
+        _SEVERITY[worst],
         LAYERS.index(layer) if layer in LAYERS else len(LAYERS),
+        OF_WORKLOADS[0] if is_of_workload else finding.code,
+        -effects if is_of_workload else 0,
         finding.code,
         finding.host,
     )

@@ -223,6 +223,7 @@ def _finding(finding_type: FindingType, node: Node, found: Found) -> Finding:
         object=found.object,
         explains=found.explains,
         reason=found.reason,
+        fault=found.fault,
         values={name: (value,) if isinstance(value, str) else value for name, value in found.values.items()},
     )
 

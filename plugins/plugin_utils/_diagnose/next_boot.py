@@ -51,7 +51,7 @@ def judge_next_boot(cluster: Cluster) -> tuple[tuple[Finding, ...], tuple[Outcom
         if difference.code == found.code and difference.effect == "unknown" and difference.derive
     ]
     ids = {found.id for found in kept}
-    linked = tuple(found if found.cause in ids else replace(found, cause="") for found in kept)
+    linked = tuple(found if found.cause in ids else found.following(None) for found in kept)
     return linked, (*outcomes, *unknown)
 
 

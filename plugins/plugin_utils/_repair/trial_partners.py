@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from .._diagnose.causes import causes_of
 from ..codec import to_plain
-from ..model import Cluster, Judgement, Refusal, Step
+from ..model import Cluster, Judgement, Refusal, Step, by_key
 from .step_report import Part
 from .work import OpenTrial, Work
 
@@ -74,7 +74,7 @@ def _corrections(
     judgement: Judgement, cluster: Cluster, trials: Sequence[OpenTrial]
 ) -> tuple[list[Step], list[Refusal]]:
     """Return the steps and the refusals whose findings explain why a criterion is not met."""
-    known = {each.id: each for each in judgement.findings}
+    known = by_key(judgement.findings)
     blaming = filter(None, (each.criterion.blamed for each in trials))
     blamed = {name for blame in blaming for name in blame(cluster, judgement.findings)} & known.keys()
     blamed |= {cause.id for name in blamed for cause in causes_of(known[name], known)}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from .._diagnose.common.grouping import grouped
-from ..model import Finding
+from ..model import Finding, by_key
 
 __all__ = ["walk", "with_consequences"]
 
@@ -15,17 +15,18 @@ def walk(findings: Collection[Finding]) -> Iterator[tuple[int, Finding]]:
 
     A finding whose cause is not in `findings` counts as a root cause, and so does one finding of each cycle.
     """
-    following = grouped((finding.cause, finding) for finding in findings)
-    known = {finding.id for finding in findings}
+    following = grouped((finding.cause_key, finding) for finding in findings)
+    known = by_key(findings)
     seen: set[int] = set()
-    for root in [*following.pop("", []), *(f for f in findings if f.cause not in known), *findings]:
+    for root in [*following.pop("", []), *(f for f in findings if f.cause_key not in known), *findings]:
         waiting = [(0, root)]
         while waiting:
             depth, finding = waiting.pop()
             if id(finding) not in seen:
                 seen.add(id(finding))
                 yield depth, finding
-                waiting += [(depth + 1, each) for each in reversed(following.pop(finding.id, []))]
+                effects = [*following.pop(finding.id, []), *following.pop(finding.key, [])]
+                waiting += [(depth + 1, effect) for effect in reversed(effects)]
 
 
 def with_consequences(findings: Collection[Finding]) -> list[tuple[Finding, tuple[Finding, ...]]]:

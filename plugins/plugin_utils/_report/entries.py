@@ -85,7 +85,7 @@ class Writer:
         for code, host in found:
             hosts.setdefault(code, {})[host] = None
         return "; ".join(
-            f"{code} on {self.names.short(on) if len(on) <= _FEW + 1 else counted(on, 'node')}"
+            f"{code} on {self.names.short(on) if len(on) <= _FEW + 1 else counted(on, _noun(code, on))}"
             for code, on in hosts.items()
         )
 
@@ -249,7 +249,7 @@ class Writer:
     def would_be_left(self, judgement: Judgement) -> Section | None:
         """Return the section of problems that the steps of --check would not repair, or None."""
         title = "Would be left:"
-        left = {self.numbering.number(each.code, each.host) for each in judgement.findings}
+        left = {self.numbering.of_finding(finding) for finding in judgement.findings}
         known = [each.number for each in self.numbering.present if each.number in left]
         entries = [Entry(numbered(known))] if known else []
         shown = {tidy(line) for each in self.numbering.present for root in each.roots for line in root.evidence}
@@ -291,6 +291,13 @@ class Writer:
             words = rerun.another(self.again, "rollback", kuberevive_run=undoable[0].backup.rpartition("/")[2])
             entries.append(Entry(f"to undo {which}:", command=words))
         return entries
+
+
+def _noun(code: str, places: Collection[str]) -> str:
+    """Return what the places of these findings are. The name of a node has no slash."""
+    if not any("/" in place for place in places):
+        return "node"
+    return "workload" if code.startswith("workload.") else "object"
 
 
 def _labelled(finding: Finding) -> str:

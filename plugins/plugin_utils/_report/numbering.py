@@ -15,7 +15,7 @@ _Tree = tuple[Finding, tuple[Finding, ...]]
 
 
 class Problem(NamedTuple):
-    """The root causes that have one code and severity, on however many nodes, and all that follows from them."""
+    """The root causes that have one code, severity and fault, on however many nodes, and all that follows from them."""
 
     number: int
     roots: tuple[Finding, ...]
@@ -40,6 +40,17 @@ class Numbering:
         self._of_consequence = {(f.code, f.host): each.number for each in every for f in each.consequences}
         self._of_root = {(f.code, f.host): each.number for each in reversed(self.present) for f in each.roots}
         self._of_root |= {(f.code, f.host): each.number for each in reversed(self.later) for f in each.roots}
+        self._of_object = {f.key: each.number for each in every for f in (*each.consequences, *each.roots) if f.object}
+
+    def of_finding(self, finding: Finding) -> int:
+        """Return the number of the problem that has this very finding, or 0. Workloads share a code and a host."""
+        return self._of_object.get(finding.key) or self.number(finding.code, finding.host)
+
+    def name_of(self, finding: Finding) -> str:
+        """Return what name() does, for this very finding."""
+        if finding.key in self._of_object and not finding.cause:
+            return numbered([self._of_object[finding.key]])
+        return self.name((finding.code,), finding.host)
 
     def number(self, code: str, host: str) -> int:
         """Return the number of the problem that has this finding, as a root cause or a consequence, or 0."""
@@ -62,7 +73,7 @@ def numbered(numbers: Iterable[int]) -> str:
 
 
 def _problems(trees: Iterable[_Tree], first: int) -> list[Problem]:
-    alike = grouped(((tree[0].code, tree[0].severity), tree) for tree in trees).values()
+    alike = grouped(((tree[0].code, tree[0].severity, tree[0].fault), tree) for tree in trees).values()
     return [
         Problem(number, tuple(root for root, __ in same), tuple(each for __, more in same for each in more))
         for number, same in enumerate(alike, first)

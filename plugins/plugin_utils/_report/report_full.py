@@ -68,7 +68,7 @@ def _findings(title: str, judgement: Judgement, writer: Writer) -> Iterator[Line
         yield from (Line(""), Line(title))
     for depth, finding in walk(judgement.findings):
         indent = "  " + "    " * depth
-        arrow = "-> " if depth else f"{writer.numbering.number(finding.code, finding.host)} "
+        arrow = "-> " if depth else f"{writer.numbering.of_finding(finding)} "
         text = f"{indent}{arrow}{finding.severity.upper():8} {finding.place}  {finding.code}: {finding.summary}"
         yield Line(text, finding.severity)
         yield from (Line(f"{indent}         {line}") for line in finding.evidence)

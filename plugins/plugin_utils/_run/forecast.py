@@ -9,7 +9,7 @@ from .._diagnose.causes import causes_of
 from .._repair.phases import PHASES, RECOVERY
 from .._repair.predict import predict
 from .._repair.registry import KINDS
-from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step
+from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step, by_key
 from .judgement import judged
 
 __all__ = ["after_check", "before_run"]
@@ -64,8 +64,7 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
     `observed` judges the same facts without those steps. A prediction starts nothing, so it still finds etcd silent
     after its certificates were renewed. Such a finding is awaited, not left: only a real run can show it gone.
     """
-    before = {finding.id: finding for finding in observed.findings}
-    after = {finding.id: finding for finding in predicted.findings}
+    before, after = by_key(observed.findings), by_key(predicted.findings)
     refused = [r for r in predicted.refusals if not r.later]
     blocked = {f"{code}@{r.host}" for r in refused for code in r.codes}
     asking = {f"{code}@{r.host}" for r in refused if r.consent for code in r.codes}
@@ -78,23 +77,25 @@ def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
         root = chain[-1]
         if root.id in planned or any(each.id in asking for each in chain):
             return False
-        if root.id in before and any(each.id not in after for each in causes_of(before[root.id], before)):
+        if root.key in before and any(each.key not in after for each in causes_of(before[root.key], before)):
             return True
         is_made_by_a_step = root.id not in before and not root.repair
         return root.id not in blocked and (is_made_by_a_step or root.settling or root.id in undecided)
 
     awaited = tuple(finding for finding in predicted.findings if is_awaited(finding))
-    left = after.keys() - {finding.id for finding in awaited}
+    awaited_keys = {finding.key for finding in awaited}
+    remaining = tuple(finding for finding in predicted.findings if finding.key not in awaited_keys)
+    left = {finding.id for finding in remaining}
     lasting = {(o.code, o.host) for o in observed.unknown if not o.cause}
     stays = {o: o.cause in left or (o.code, o.host) in lasting for o in predicted.unknown}
     refusals = tuple(r for r in predicted.refusals if r.consent or any(f"{code}@{r.host}" in left for code in r.codes))
     return replace(
         predicted,
-        findings=tuple(finding for finding in predicted.findings if finding.id in left),
+        findings=remaining,
         refusals=refusals,
         unknown=tuple(o for o in predicted.unknown if stays[o]),
         forecast=Forecast(
-            cleared=tuple(finding for finding in observed.findings if finding.id not in after),
+            cleared=tuple(finding for finding in observed.findings if finding.key not in after),
             awaited=awaited,
             unknown=tuple(o for o in predicted.unknown if not stays[o]),
         ),

@@ -17,7 +17,7 @@ from .._diagnose.workloads.answers import failed_questions
 from .._repair.guards.kubelet_gate.put_off import PUT_OFF, second_turn
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
-from ..model import Cluster, Finding, Judgement, Step
+from ..model import Cluster, Finding, Judgement, Step, by_key
 from . import settling
 
 __all__ = ["LAST_PHASE", "awaited", "canary_hosts", "failing_hosts", "late_steps", "patience", "steps_of"]
@@ -173,7 +173,7 @@ def _is_all_blocked(findings: tuple[Finding, ...], cluster: Cluster) -> bool:
     blocked = {*settling.stuck_on(findings), *(each.host for each in findings if each.code == "host.unreachable")}
     if not blocked:
         return False
-    known = {each.id: each for each in findings}
+    known = by_key(findings)
     for finding in awaited(findings):
         root = (finding, *causes_of(finding, known))[-1]
         if root.settling and finding.host not in blocked and not finding.object:

@@ -29,7 +29,7 @@ from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.clients.api_access import asking_args, peer_url
 from .._repair.registry import KINDS
 from .._repair.step_report import StepReport
-from ..model import Cluster, Finding, Judgement, Node
+from ..model import Cluster, Finding, Judgement, Node, by_key
 
 __all__ = [
     "NO_OBSTACLE",
@@ -177,7 +177,7 @@ def stuck_on(
     Unreachable nodes do not count, nor do findings in `done` (see repaired) or those whose repair is in `phases`, which
     run right after the wait. Nor does a host whose components are starting, unless the open problem stops one of them.
     """
-    known = {f.id: f for f in findings}
+    known = by_key(findings)
     found: dict[str, str] = {}
     stopped, starting = set[str](), set[str]()
     for finding in (finding for finding in findings if finding.severity == "critical"):

@@ -4,7 +4,7 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 """
 
 from .cluster import LAYERS, Cluster, Node, facts_of, once
-from .findings import Finding, Outcome, Severity
+from .findings import Finding, Outcome, Severity, by_key
 from .judgement import Forecast, Judgement
 from .steps import EFFECT_LABELS, Args_co, Choice, Effects, Refusal, Step, effects_of
 
@@ -23,6 +23,7 @@ __all__ = [
     "Refusal",
     "Severity",
     "Step",
+    "by_key",
     "effects_of",
     "facts_of",
     "once",

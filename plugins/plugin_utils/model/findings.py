@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from collections.abc import Iterable
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from ..codec import INTERNAL
 
-__all__ = ["Finding", "Outcome", "Severity"]
+__all__ = ["Finding", "Outcome", "Severity", "by_key"]
 
 Severity = Literal["critical", "warning", "info"]
 State = Literal["ok", "found", "not_applicable", "could_not_tell"]
@@ -49,6 +50,10 @@ class Finding:
     edited: tuple[str, ...] = field(default=(), metadata=INTERNAL)
     # KIND/NAMESPACE/NAME or KIND/NAME, if the finding is about an object. `host` is then the node that has read it.
     object: str = ""
+    # The `object` of the cause, if a workload is involved: the findings about all workloads have the same host.
+    cause_object: str = ""
+    # Findings with one code are separate problems if this differs.
+    fault: str = field(default="", metadata=INTERNAL)
     # The pods (NAMESPACE/NAME) and workloads (KIND/NAMESPACE/NAME) that do not run because of this finding.
     explains: tuple[str, ...] = field(default=(), metadata=INTERNAL)
     # The error with which the program or pod fails, or what else the check has found at fault, if it names that.
@@ -70,6 +75,25 @@ class Finding:
     def id(self) -> str:
         """Return "<code>@<host>", by which other findings name this one as their cause."""
         return f"{self.code}@{self.host}"
+
+    @property
+    def key(self) -> str:
+        """Return the id with the object, which tells the findings about several objects apart."""
+        return f"{self.id} {self.object}".rstrip()
+
+    @property
+    def cause_key(self) -> str:
+        """Return the key of the cause, or its id if no object is named."""
+        return f"{self.cause} {self.cause_object}".rstrip()
+
+    def following(self, cause: Finding | None) -> Finding:
+        """Return this finding with that cause, or as a root cause."""
+        return replace(self, cause=cause.id if cause else "", cause_object=cause.object if cause else "")
+
+
+def by_key(findings: Iterable[Finding]) -> dict[str, Finding]:
+    """Map each key and each id to its finding, so that any `cause_key` can be looked up."""
+    return {name: finding for finding in findings for name in (finding.id, finding.key)}
 
 
 @dataclass(frozen=True)

@@ -24,9 +24,15 @@ def public_names(cluster: Cluster) -> str:
     """Return the names that a node may leave in an application's text, because the report has them anyway."""
     workloads = cluster.applications.workloads if cluster.applications else ()
     pods = [pod for workload in workloads for pod in workload.pods]
-    qualified = [*(workload.name for workload in workloads), *(pod.name for pod in pods)]
+    qualified = [*(workload.name for workload in workloads), *(pod.name for pod in pods), *_idle_services(cluster)]
     names = dict.fromkeys(part for name in qualified for part in name.split("/"))
     return " ".join(list(names)[:_MOST_NAMES])
+
+
+def _idle_services(cluster: Cluster) -> list[str]:
+    """Return NAMESPACE/NAME of the Services that a pod may be waiting for."""
+    services = cluster.applications.services if cluster.applications else ()
+    return [service.name for service in services if not service.has_ready_pod][:_MOST_NAMES]
 
 
 def started_pods(facts: Applications) -> list[Pod]:
@@ -54,12 +60,12 @@ def with_logs(work: Reader, store: RunStore, cluster: Cluster, pods: Iterable[Po
     for pod in pods:
         if node := host_of(pod.node, cluster):
             by_host.setdefault(node.name, []).append(pod)
-    names, parent = public_names(cluster), os.getpid()
+    names, services, parent = public_names(cluster), " ".join(_idle_services(cluster)), os.getpid()
 
     def ask(host: str) -> None:
         if os.getpid() != parent:
             work.after_fork()
-        given = {"UIDS": " ".join(pod.uid for pod in by_host[host]), "PUBLIC": names}
+        given = {"UIDS": " ".join(pod.uid for pod in by_host[host]), "PUBLIC": names, "SERVICES": services}
         section = ask_sections(work, cluster, host, ["pod_logs"], given)["pod_logs"]
         store.put_note(f"pod-logs-{host}", pod_runs.parse_logs(section))
 

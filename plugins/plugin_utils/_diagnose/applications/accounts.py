@@ -99,9 +99,10 @@ def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Accou
 
 
 def _rank(account: Account) -> tuple[int, ...]:
-    """Put the pod first that says most against the cluster."""
+    """Put the pod first that says most against the cluster, and a primary that fails before a replica that lacks it."""
+    lacks_server = bool(search(account.error.text, "application_lacks_server", "database_only_echoes"))
     signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, account.error.text)
-    return (*(not sign for sign in signs), bool(account.excuse), account.since)
+    return (*(not sign for sign in signs), lacks_server, bool(account.excuse), account.since)
 
 
 def _is_finished(account: Account) -> bool:

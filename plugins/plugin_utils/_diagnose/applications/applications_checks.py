@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import urlsplit
 
@@ -11,19 +11,23 @@ from ...model import Cluster, Node
 from ..common.advice import READ_ERROR_AND_EVENTS, Advice
 from ..common.checklist import CouldNotTell, FindingType, Found, NotApplicable, Ok, Verdict, check
 from ..common.enumerations import briefly
-from ..common.failure_rules import first_of
+from ..common.failure_rules import first_of, search
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
+from .data_paths import data_paths, has_damaged_data
 from .progress import next_try, worth_waiting_until
 from .recorded import recorded
 from .required import WORKLOADS, is_named, required_workloads
 from .silence import silent_nodes, why_stale
 from .start_order import WAY_OUT
+from .waiting import behind_url, dated, lacks, waits
 from .wording import how_many, since_when, state_of, time_of, title_of
 
 __all__: list[str] = []
 
+_SERVERS = 3  # that a finding names
+_RUNBOOKS = ("an-application-does-not-start", "a-database-does-not-start")
 _UNKNOWN = "it is unknown whether the applications run"
 
 
@@ -35,7 +39,7 @@ _UNKNOWN = "it is unknown whether the applications run"
     needs=(),
     at_boot="cured",
     reported_by=lease_reporter,
-    runbooks=("an-application-does-not-start",),
+    runbooks=_RUNBOOKS,
     advice=READ_ERROR_AND_EVENTS,
     why_manual="only you know the application's data and settings",
     also=(
@@ -44,6 +48,14 @@ _UNKNOWN = "it is unknown whether the applications run"
             headline="an application is down because of its node",
             at_boot="cured",
             runbooks=("an-application-does-not-start",),
+            advice=READ_ERROR_AND_EVENTS,
+            why_manual="only you know the application's data and settings",
+        ),
+        FindingType(
+            "workload.needed_down",
+            headline="an application that another one waits for does not run",
+            at_boot="cured",
+            runbooks=_RUNBOOKS,
             advice=READ_ERROR_AND_EVENTS,
             why_manual="only you know the application's data and settings",
         ),
@@ -59,6 +71,11 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     worked until the boot.
 
     Repair: repair its cause; otherwise reported with the error.
+
+    `workload.needed_down`: A workload with a finding [waits for](applications.md#causes-and-victims) this one, which
+    would be no finding by itself. As severe as the finding that it explains.
+
+    Repair: repair its cause; otherwise reported with its last error.
     """
     facts = cluster.applications
     if facts is None or cluster.asks_next_boot or why_stale(cluster):
@@ -70,6 +87,8 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
     down = [account for account in judged if account.is_finding]
     yield from (_found(account, cluster) for account in down)
+    for server in _only_needed(down, cluster):
+        yield replace(_found(server, cluster), severity="warning", code="workload.needed_down")
     wanted = {workload.object for workload in facts.workloads if workload.wanted}
     for name, ran in recorded(cluster).items():
         if name not in wanted:
@@ -80,6 +99,17 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield CouldNotTell(f"{names} may be down since an outage: {doubted[0].doubt}", vital=_UNKNOWN)
     elif not down:
         yield Ok()
+
+
+def _only_needed(down: Sequence[Account], cluster: Cluster) -> list[Account]:
+    """Return the workloads without a finding that one with a finding waits for, or that serve a failing URL."""
+    required = (account for account in accounts(cluster).values() if _is_required(account.workload, cluster))
+    reported = [*down, *(account for account in required if not _rolls_out(account, cluster))]
+    serving = [server for url, error in cluster.urls.items() if error for server in behind_url(url, cluster)]
+    chains = (waits(cluster).get(account.workload.object, ()) for account in (*reported, *serving))
+    needed = {server.workload.object: server for chain in (serving, *chains) for server in chain}
+    known = {account.workload.object for account in reported}
+    return [server for name, server in needed.items() if name not in known]
 
 
 def _is_judged_here(account: Account, cluster: Cluster) -> bool:
@@ -96,6 +126,7 @@ def _is_required(workload: Workload, cluster: Cluster) -> bool:
 
 
 def _found(account: Account, cluster: Cluster) -> Found:
+    account = dated(account, cluster)
     workload, error = account.workload, account.error
     because = f"because of the node {account.faulty_node}" if account.faulty_node else ""
     when = f"since {account.outage}" if account.outage and not because else ""
@@ -106,13 +137,40 @@ def _found(account: Account, cluster: Cluster) -> Found:
     return Found(
         "critical",
         f"{lack}: {peer or error.text or state_of(account, cluster)}",
-        ("; ".join(_evidence(account, cluster)),),  # the terminal lists the evidence of all workloads together
+        # The terminal lists the evidence of a problem's workloads together, so each line names its pod or workload.
+        ("; ".join(_evidence(account, cluster)), *_about_others(account, cluster)),
         settling=worth_waiting_until(account, cluster, asked=int(cluster.now.timestamp())) > cluster.now.timestamp(),
         code="workload.node_at_fault" if account.faulty_node else "workload.down",
         about=workload.name,
         object=workload.object,
         reason=peer or ("" if error.is_ordinary else error.text),
+        quoted=(error.text,) if has_damaged_data(account) else (),
+        fault=_fault(account),
     )
+
+
+def _fault(account: Account) -> str:
+    """Return what the workloads of one problem have in common. An error of its own makes a workload its own problem."""
+    error = account.error.text
+    if account.faulty_node:
+        return f"node/{account.faulty_node}"
+    if account.pod is not None and "ImagePull" in account.pod.status:
+        return "images"
+    if account.error.is_logged and search(error, "connection_fails", "application_lacks_server"):
+        return error  # the same server outside the cluster, for example
+    return account.workload.object if error or account.is_deadlocked else ""
+
+
+def _about_others(account: Account, cluster: Cluster) -> Iterator[str]:
+    """Yield lines on the servers that the workload lacks, or else on where a pod that crashes has its data."""
+    name, lacking = account.workload.name, lacks(cluster, account.workload.object)
+    yield from (f"{name}: {wait.sign}" for wait in lacking[:_SERVERS])
+    if account.workload.object in waits(cluster):
+        return
+    if any(wait.server for wait in lacking):
+        yield f"{name}: these workloads wait for each other, so one of them has to start without the other"
+    if account.pod is not None and account.error.ending:
+        yield from (f"{account.pod.name}: {path.line}" for path in data_paths(account.pod, cluster))
 
 
 def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
@@ -140,7 +198,7 @@ def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
     needs=(),
     at_boot="cured",
     reported_by=lease_reporter,
-    runbooks=("an-application-does-not-start",),
+    runbooks=_RUNBOOKS,
     advice=READ_ERROR_AND_EVENTS,
     why_manual="only you know the application's data and settings",
 )
@@ -167,7 +225,7 @@ def _failures(name: str, facts: Applications, cluster: Cluster) -> Iterator[Foun
         alike = [w.object for w in facts.workloads if w.name.rpartition("/")[2] == name.rpartition("/")[2]]
         hint = f"the cluster has {briefly(alike)}" if alike else f"create it again, or correct {WORKLOADS}"
         summary = f"the required workload {name} does not exist"
-        yield Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary)
+        yield Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary, fault=name)
     for workload in named:
         account = accounts(cluster).get(workload.object)
         if not workload.wanted:

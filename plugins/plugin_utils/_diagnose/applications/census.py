@@ -9,8 +9,10 @@ from typing import Literal
 
 from ...model import Cluster, Finding, Judgement
 from .accounts import Account, accounts
-from .following import cause_of
+from .data_paths import DataPath, data_paths
+from .following import CODES, cause_of
 from .silence import why_stale
+from .waiting import dated, waits
 from .wording import state_of, time_of
 
 __all__ = ["Census", "Unready", "census"]
@@ -38,6 +40,11 @@ class Unready:
     error: str
     # Why the fault is "own".
     proof: str = ""
+    # The object of the finding in `cause`, if it has one.
+    cause_object: str = ""
+    # The outage with which the failure began, such as "the boot of w1".
+    outage: str = ""
+    volumes: tuple[DataPath, ...] = ()
 
     @property
     def state(self) -> str:
@@ -53,11 +60,16 @@ class Unready:
     @property
     def blame(self) -> str:
         """Say whose fault it is."""
-        if self.cause:
-            return f"because of {self.cause.replace('@', ' on ')}"
+        code, __, host = self.cause.partition("@")
+        if code in CODES:
+            return f"it waits for {self.cause_object}"
+        if code:
+            return f"because of {code} on {host}"
         if self.fault == "own":
             return f"not the cluster's fault: {self.proof}"
-        return "its node's fault" if self.fault == "cluster" else "nothing shows whose fault it is"
+        if self.fault == "cluster":
+            return "its node's fault"
+        return f"it began with {self.outage}" if self.outage else "nothing shows whose fault it is"
 
 
 @dataclass(frozen=True)
@@ -99,21 +111,40 @@ def census(judgement: Judgement, cluster: Cluster) -> Census | None:
     if why := why_stale(cluster) or facts.unread:
         return Census(unread=why)
     findings = (*judgement.findings, *judgement.accepted)
-    down = sorted(accounts(cluster).values(), key=_urgency)
+    down = sorted(accounts(cluster).values(), key=lambda account: _urgency(account, cluster))
     listed = sorted((_unready(one, findings, cluster) for one in down[:_LISTED]), key=lambda row: row.fault == "own")
     finished = sum(not workload.runs for workload in facts.workloads) - len(down)
     total = max(facts.total - finished, len(down))
     return Census(total, total - len(down), tuple(listed))
 
 
-def _urgency(account: Account) -> tuple[bool, bool, str]:
-    return account.workload.ready > 0, account.is_unrelated, account.workload.name
+def _urgency(account: Account, cluster: Cluster) -> tuple[bool, bool, int, str]:
+    servers = waits(cluster).get(account.workload.object, ())
+    return account.workload.ready > 0, account.is_unrelated, len(servers), account.workload.name
 
 
 def _unready(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Unready:
+    account = dated(account, cluster)
     workload, cause = account.workload, cause_of(account, findings, cluster)
-    fault: Fault = "cluster" if cause or account.faulty_node else "own" if account.excuse else "unknown"
+    fault = _fault(account, findings, cluster)
     counts = (workload.kind, workload.name, workload.ready, workload.wanted)
     told = (time_of(account.since), fault, cause.id if cause else "", account.error.text)
     reason = state_of(account, cluster) + (f" ({account.lacks_peer})" if account.lacks_peer else "")
-    return Unready(*counts, reason, *told, proof=account.excuse if fault == "own" else "")
+    return Unready(
+        *counts,
+        reason,
+        *told,
+        proof=account.excuse if fault == "own" else "",
+        cause_object=cause.object if cause else "",
+        outage=account.outage,
+        volumes=data_paths(account.pod, cluster),
+    )
+
+
+def _fault(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Fault:
+    """Tell whose fault a failure is. To wait for a workload is only the cluster's fault if that one's failure is."""
+    for link in (account, *waits(cluster).get(account.workload.object, ())):
+        cause = cause_of(link, findings, cluster)
+        if link.faulty_node or (cause is not None and cause.code not in CODES):
+            return "cluster"
+    return "own" if account.excuse else "unknown"

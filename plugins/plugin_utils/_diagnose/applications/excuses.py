@@ -5,6 +5,7 @@ Only two things rule an outage out: the failure is older, or it has come with a 
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...model import Cluster
@@ -14,6 +15,7 @@ __all__ = ["HOUR", "Failure", "excuse_for", "outage_during", "outage_not_ruled_o
 
 HOUR = 3600
 _AT_ONCE = 5  # seconds in which a controller makes the first revision and the first pod of a new workload
+_TOGETHER = 60  # seconds by which the last signs of life of nodes differ after one cut
 _ROLLOUT = 600  # seconds in which a rollout replaces a pod, and the fault of a new template shows
 
 
@@ -46,7 +48,17 @@ class Failure:
 
 def outage_during(failure: Failure, cluster: Cluster) -> str:
     """Return the name of the outage during which the failure began, or ""."""
-    return next((one.name for one in _possible(failure, cluster) if one.began <= failure.since <= one.ended), "")
+    during = [outage for outage in _possible(failure, cluster) if outage.began <= failure.since <= outage.ended]
+    return _nearest(during, failure)
+
+
+def _nearest(candidates: Sequence[Outage], failure: Failure) -> str:
+    """Return the name of the first outage, or "". If several nodes went down together, the pod's own node counts."""
+    if not candidates:
+        return ""
+    together = (outage for outage in candidates if abs(outage.began - candidates[0].began) <= _TOGETHER)
+    own = (outage for outage in together if failure.node and outage.node == failure.node and outage.is_dated)
+    return next(own, candidates[0]).name
 
 
 def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day: bool) -> str:
@@ -55,12 +67,15 @@ def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day:
     An outage in the hour before the failure always counts. of_the_last_day: so does any outage of the last day,
     and the day before a start of all API servers, which does not show how long they were away.
     """
+    suspects = []
     for outage in _possible(failure, cluster):
         if 0 < failure.since < outage.began:
             continue
         is_recent = of_the_last_day and outage.ended > cluster.now.timestamp() - DAY
         if is_recent or 0 < failure.since <= outage.ended + HOUR:
-            return outage.name
+            suspects.append(outage)
+    if suspects:
+        return _nearest(suspects, failure)
     back = api_back_at(cluster)
     may_be_of_api = back > cluster.now.timestamp() - DAY and back - DAY < failure.since < back
     if of_the_last_day and may_be_of_api and not excuse_for(failure, cluster):

@@ -2,25 +2,30 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
-from dataclasses import replace
+from urllib.parse import urlsplit
 
-from ..._inspect.applications.applications import Workload
 from ...model import Cluster, Finding
 from ..common.failure_rules import search
 from ..common.health_tests import BREAKS, shown_by
 from ..common.shared_causes import NO_POD_STARTS
 from ..logs.errors import read_error, webhook_in
 from ..logs.following import causes_of_pods_error
+from ..views.rbac import reporting_master
 from .accounts import Account, accounts
 from .silence import host_of, silent_nodes
-from .wording import title_of
+from .waiting import behind_service, behind_url, waits
 
-__all__ = ["CODES", "cause_of", "needed_by", "with_workload_causes"]
+__all__ = ["CODES", "cause_of", "with_workload_causes"]
 
 # The findings that say that an application does not work.
-CODES = ("workload.down", "workload.node_at_fault", "workload.required_down", "workload.url_failed")
+CODES = (
+    "workload.down",
+    "workload.node_at_fault",
+    "workload.needed_down",
+    "workload.required_down",
+    "workload.url_failed",
+)
 _OF_SILENCE = ("node.not_ready", "host.unreachable", "node.object_missing", "kubelet.down")
 _OF_A_NODE = (
     *("node.storage_driver_missing", "kubelet.pods_stuck", "runtime.down", "node.takes_no_pods"),
@@ -32,43 +37,60 @@ _OF_THE_NETWORK = ("pod_to_pod", "service", "dns")
 
 
 def with_workload_causes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
-    """Give each finding about a workload its cause."""
+    """Give its cause to each finding about a workload, and to each about a URL or a webhook that a workload serves."""
+    of_workloads = tuple(_followed(finding, findings, cluster) for finding in findings)
+    return tuple(_with_backend(finding, of_workloads, cluster) for finding in of_workloads)
 
-    def followed(finding: Finding) -> Finding:
-        account = accounts(cluster).get(finding.object) if finding.code in CODES and not finding.cause else None
-        cause = cause_of(account, findings, cluster) if account else None
-        servers = [title_of(server.workload) for server in needed_by(account, cluster)] if account else []
-        named = (f"the error of {finding.about} names {server}, which does not run either" for server in servers)
-        return replace(finding, cause=cause.id if cause else finding.cause, evidence=(*finding.evidence, *named))
 
-    return tuple(map(followed, findings))
+def _followed(finding: Finding, findings: Sequence[Finding], cluster: Cluster) -> Finding:
+    account = accounts(cluster).get(finding.object) if finding.code in CODES and not finding.cause else None
+    return finding.following(cause_of(account, findings, cluster)) if account else finding
+
+
+def _with_backend(finding: Finding, findings: Sequence[Finding], cluster: Cluster) -> Finding:
+    """Put the failure of a URL or of webhooks below the finding about the workload behind their Service."""
+    causes: list[Finding | None] = []
+    if finding.code == "workload.url_failed":
+        urls = (url for url in cluster.urls if finding.object == f"url/{urlsplit(url).netloc}")
+        causes = [_about(server, findings) for url in urls for server in behind_url(url, cluster)]
+    elif finding.code == "apiserver.webhook_unavailable":
+        causes = [_crashing_backend(service, findings, cluster) for service in _dead_webhooks(cluster)]
+    cause = causes[0] if causes and all(causes) and not finding.cause else None
+    return finding.following(cause) if cause else finding
+
+
+def _dead_webhooks(cluster: Cluster) -> list[str]:
+    """Return the Service of each webhook that rejects requests for want of a ready pod."""
+    master = reporting_master(cluster)
+    webhooks = master.rbac.webhooks if master is not None and master.rbac is not None else ()
+    return [webhook.service for webhook in webhooks if webhook.closed and webhook.ready is False]
+
+
+def _crashing_backend(service: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
+    """Return the finding about a workload behind the Service that crashes by itself. A webhook may block any other."""
+    crashing = (_about(server, findings) for server in behind_service(service, cluster) if server.error.ending)
+    return next((finding for finding in crashing if finding and not finding.cause), None)
 
 
 def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
     """Return the most direct finding that explains the account, or None.
 
-    A failure that is older than the outage only follows from a finding that names its pod or keeps it from starting.
+    A failure that is older than the outage only follows from a finding that names its pod, keeps it from starting, or
+    is about the server that it waits for.
     """
     others = [finding for finding in findings if finding.code not in CODES]
-    certain = _certain(account, others, cluster)
-    return next(certain, None) or (None if account.is_unrelated else next(_likely(account, others, cluster), None))
+    if certain := next(_certain(account, others, cluster), None):
+        return certain
+    for server in waits(cluster).get(account.workload.object, ()):
+        if cause := _about(server, findings) or next(_certain(server, others, cluster), None):
+            return cause
+    return None if account.is_unrelated else next(_likely(account, others, cluster), None)
 
 
-def needed_by(account: Account, cluster: Cluster) -> list[Account]:
-    """Return the other workloads that do not run, and that the account's error names as a server which it lacks."""
-    text, space = account.error.text, account.workload.name.partition("/")[0]
-    if not account.error.is_logged:
-        return []
-
-    def is_named(other: Workload) -> bool:
-        other_space, __, name = other.name.partition("/")
-        rest = "" if other_space == space else rf"\.{other_space}"
-        return other is not account.workload and bool(
-            re.search(rf"(?<![\w.-]){re.escape(name)}(-\d+)?{rest}(?![\w-])", text)
-        )
-
-    lacks_server = search(text, "connection_fails", "application_lacks_server")
-    return [other for other in accounts(cluster).values() if lacks_server and is_named(other.workload)]
+def _about(account: Account, findings: Sequence[Finding]) -> Finding | None:
+    """Return the finding that says that the account's workload does not run, or None."""
+    own = (finding for finding in findings if finding.object == account.workload.object)
+    return next((finding for finding in own if finding.code in CODES), None)
 
 
 def _certain(account: Account, findings: Sequence[Finding], cluster: Cluster) -> Iterator[Finding]:
@@ -91,7 +113,6 @@ def _likely(account: Account, findings: Sequence[Finding], cluster: Cluster) -> 
     """Yield the findings that can cause an error of this kind, and then those that break what every pod needs."""
     node, text = account.pod.node if account.pod else "", account.error.text
     host = host_of(node, cluster)
-    yield from (cause for server in needed_by(account, cluster) for cause in _certain(server, findings, cluster))
     for cause in causes_of_pods_error(read_error(text)):
         code, __, where = cause.partition("@")
         yield from (f for f in findings if f.code == code and (where or (host and f.host == host.name)))
@@ -100,7 +121,8 @@ def _likely(account: Account, findings: Sequence[Finding], cluster: Cluster) -> 
     if not account.error.is_logged:  # an application that logs its error has been started
         yield from _on(node, NO_POD_STARTS, critical, cluster)
     is_of_network = search(text, "connection_fails", "application_lacks_server")
-    needs = ("start_pod", "pod_address", "volumes", *(_OF_THE_NETWORK if is_of_network or not text else ()))
+    needs = ("pod_address", "volumes", *(_OF_THE_NETWORK if is_of_network or not text else ()))
+    needs += () if account.error.is_logged else ("start_pod",)
     for finding in critical:
         is_here = not node or (host is not None and finding.host == host.name)
         broken = (*BREAKS.get(finding.code, ()), f"{shown_by(finding)}@here")

@@ -94,7 +94,11 @@ def _kubectl(pod: Pod, *verb: str) -> str:
 
 
 def _logged(pod: Pod, container: Container, runs: NodeRuns | None, *, errors_only: bool) -> str:
-    """Return the container's last line that looks like an error, or else its last line."""
+    """Return the container's most telling line: one about damaged data, or else its last error or its last line."""
     lines = [line.text for line in (runs.words.get(f"{pod.uid}/{container.name}", ()) if runs else ())]
     errors = [line for line in lines if search(line, "fatal", "level_is_error", "error_of_an_application")]
-    return next(map(cleaned, reversed(errors or ([] if errors_only else lines))), "")
+    damage = [line for line in lines if search(line, "data_damaged")]
+    last = [] if errors_only else list(filter(looks_like_error, lines[-1:]))  # the line before an exit
+    own = [line for line in (*errors, *last) if not search(line, "database_only_echoes")]
+    telling = [line for line in damage if line in errors] or damage or own or errors
+    return next(map(cleaned, reversed(telling or ([] if errors_only else lines))), "")

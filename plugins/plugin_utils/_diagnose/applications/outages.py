@@ -69,13 +69,14 @@ def boots_of(runs: NodeRuns | None) -> list[Boot]:
 
 @once
 def outages(cluster: Cluster) -> tuple[Outage, ...]:
-    """Return all known outages, the gravest kind first."""
+    """Return all known outages, the gravest kind first. Of the boots, the latest is first."""
     silent = (
         Outage(last - _BEFORE, last + _EVICTED + _AFTER, f"the loss of {node}", node)
         for node, last in silent_nodes(cluster).items()
         if last
     )
-    return (*silent, *_boots(cluster), *_starts(cluster))
+    boots = sorted(_boots(cluster), key=lambda boot: -boot.began)
+    return (*silent, *boots, *_starts(cluster))
 
 
 def has_had_outage(cluster: Cluster, within: int) -> bool:

@@ -75,6 +75,7 @@ class Found:
     object: str = ""
     explains: tuple[str, ...] = ()
     reason: str = ""
+    fault: str = ""
     values: Mapping[str, str | tuple[str, ...]] = field(default_factory=dict, compare=False)
 
 

@@ -21,7 +21,7 @@ SYMPTOM_CODES = {
     *("node.not_ready", "node.essential_pod_down", "node.pods_killed", "node.pods_pending"),
     *("node.storage_driver_missing", "addon.not_ready", "addon.failing"),
     *("addon.dns_broken", "addon.proxy_broken", "addon.network_broken", "addon.storage_broken"),
-    *("workload.down", "workload.required_down", "workload.url_failed"),
+    *("workload.down", "workload.needed_down", "workload.required_down", "workload.url_failed"),
 }
 
 

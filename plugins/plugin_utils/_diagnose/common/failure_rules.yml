@@ -1081,6 +1081,31 @@
     (?i)connection (?:refused|timed out)|no route to host|no such host|name or service not known|name resolution|could not
     (?:connect|resolve|translate host)|UnknownHostException|E(?:CONNREFUSED|NOTFOUND|TIMEDOUT|AI_AGAIN)\b|bad address
   sample: 'could not translate host name "db" to address: Temporary failure in name resolution'
+- name: application_waits
+  pattern: >-
+    (?i)\bwait(?:ing)? (?:for|on|until)\b|(?:cannot|can't|failed to|unable to) (?:connect|reach)|no response|connect(?:ion)? timeout|is
+    (?:unavailable|unreachable|not (?:ready|reachable|available))|connection to .{1,200} (?:failed|refused)|communications link failure
+  sample: "waiting for db:5432"
+- name: name_not_resolved
+  pattern: '(?i)no such host|name or service not known|name resolution|could not (?:resolve|translate)|UnknownHost|ENOTFOUND|EAI_AGAIN|\blookup '
+  sample: "lookup db on 10.96.0.10:53: no such host"
+- name: data_damaged # what a cut leaves in the files of a database; a recovery that goes well logs none of these
+  pattern:
+    - '(?i:(?:lock|pid) ?file\b.{0,200} (?:is empty|already exists)|(?:bogus|invalid) (?:data|pid) in .{0,30}lock file)'
+    # PostgreSQL
+    - 'could not locate (?:a valid|required) checkpoint|invalid (?:page in block|magic number|checkpoint record)'
+    - 'incorrect checksum in control|(?:could not read|replication slot) file .{0,200}(?:read \d+ of|has wrong magic)|checkpoint has wrong magic'
+    # Redis
+    - 'Bad file format reading|Unexpected end of file reading|Found an empty AOF|Invalid AOF manifest|Short read or OOM loading|Internal error in RDB'
+    # MySQL and MariaDB
+    - 'InnoDB.{0,200}(?:[Cc]orrupt|Missing \w+ |consists of zero bytes|is in the future)|Bad magic header in tc log'
+    # others
+    - '(?i:\b(?:database|wal|log|journal|segment|index|data ?file|disk image) (?:file )?(?:is |was )?(?:corrupt|damaged|malformed|torn))'
+    - '(?i:\bcorrupt(?:ed)? (?:database|wal|log|journal|segment|index|page|record)\b)'
+  sample: 'FATAL:  lock file "postmaster.pid" is empty'
+- name: database_only_echoes # the answer to a client, or an operator's remark, while the database fails for another reason
+  pattern: 'the database system is |process exited with|DB not available|\] Aborting$'
+  sample: "FATAL: the database system is starting up"
 
 # Details of an error.
 - name: server_in_url

@@ -21,6 +21,8 @@ class _Error(NamedTuple):
     pattern: str = ""
     # The start of the codes for which the page is meant. The container runtime has the same errors as etcd's database.
     codes: str | tuple[str, ...] = ""
+    # The page would mislead without the error, so a finding does not name it just in case.
+    needs_error: bool = False
 
     def is_in(self, line: str) -> bool:
         """Tell whether the line has the error."""
@@ -29,6 +31,7 @@ class _Error(NamedTuple):
 
 # A page of docs/runbooks -> its error.
 ERRORS = {
+    "a-database-does-not-start": _Error(("data_damaged",), codes="workload.", needs_error=True),
     "cannot-assign-requested-address": _Error(("address_absent",)),
     "certificate-has-expired": _Error(pattern=r"x509: certificate has expired.*current time \S+ is after"),
     "certificate-is-not-yet-valid": _Error(pattern=r"is not yet valid: current time \S+ is before"),
@@ -60,7 +63,7 @@ def refs_for(finding_type: FindingType, observed: Collection[str] = ()) -> tuple
     """
     code = finding_type.code
     seen = [page for page, error in ERRORS.items() if code.startswith(error.codes) and any(map(error.is_in, observed))]
-    own = [page for page in finding_type.runbooks if not (seen and page in ERRORS)]
+    own = [page for page in finding_type.runbooks if page not in ERRORS or not (seen or ERRORS[page].needs_error)]
     paths = [f"docs/runbooks/{page}.md" for page in (*seen, *own)]
     if not finding_type.runbooks and code.startswith(("boot.", "cold.")):
         paths.append("docs/reboot.md")

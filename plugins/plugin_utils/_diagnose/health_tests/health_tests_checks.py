@@ -120,7 +120,7 @@ def _has_started_anywhere(cluster: Cluster) -> bool:
 
 @check(
     "node.pod_network_broken",
-    headline="pods cannot reach other pods, Services or DNS",
+    headline="a test request from a pod gets no answer",
     layer="controllers",
     needs=(),
     at_boot="may_pass",

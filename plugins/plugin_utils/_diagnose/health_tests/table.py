@@ -146,6 +146,8 @@ def _why_not(name: str, cluster: Cluster) -> str:
     """Say why nothing is known about a function."""
     if name == "write":
         return "no lease was seen to be renewed"
+    if name == "cleanup" and cluster.pod_canaries:
+        return "no test object was left for the garbage collector"
     if name not in _NO_POD:
         return "no test pod was started (a recovery starts one, and so does diagnose with --tags canary)"
     if name == LARGE and any(q.function == "pod_to_pod" for each in cluster.asked.values() for q in each.questions):

@@ -98,7 +98,7 @@ def with_slow_causes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[F
             explaining.add(host)
     idle = {finding.id for finding in findings if finding.code == TOO_SLOW and finding.host not in explaining}
     kept = (finding for finding in linked if finding.id not in idle)
-    return tuple(replace(finding, cause="") if finding.cause in idle else finding for finding in kept)
+    return tuple(finding.following(None) if finding.cause in idle else finding for finding in kept)
 
 
 def _reported(node: Node, findings: Collection[Finding]) -> list[Bottleneck]:

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ...codec import OPTIONAL
 from ..text.logs import Line
 
 __all__ = [
+    "NAMED_SERVICES",
     "Applications",
     "Attachment",
     "Boot",
@@ -14,11 +16,15 @@ __all__ = [
     "Container",
     "Ending",
     "Event",
+    "Mount",
     "NodeRuns",
     "Pod",
+    "Service",
     "Volume",
     "Workload",
 ]
+
+NAMED_SERVICES = "@services"  # in NodeRuns.words, in place of the name of a container
 
 
 @dataclass(frozen=True)
@@ -66,6 +72,18 @@ class Container:
 
 
 @dataclass(frozen=True)
+class Mount:
+    """A claim or a directory of the node that a container can write to."""
+
+    # In the container.
+    path: str
+    # NAMESPACE/NAME of the PersistentVolumeClaim, or else the hostPath.
+    claim: str = ""
+    host_path: str = ""
+    sub_path: str = ""
+
+
+@dataclass(frozen=True)
 class Pod:
     """A pod that is not ready, or whose node does not report."""
 
@@ -103,6 +121,9 @@ class Pod:
     secrets: tuple[str, ...] = ()
     # The newest first. Only read if no container has an error to show.
     events: tuple[Event, ...] = ()
+    mounts: tuple[Mount, ...] = field(default=(), metadata=OPTIONAL)
+    # Empty for a pod in the network of its node.
+    address: str = field(default="", metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -171,6 +192,22 @@ class Volume:
 
 
 @dataclass(frozen=True)
+class Service:
+    """A Service in the namespace of a workload that does not run."""
+
+    # NAMESPACE/NAME
+    name: str
+    # Its cluster IP, and those of its load balancer.
+    addresses: tuple[str, ...] = ()
+    node_ports: tuple[int, ...] = ()
+    is_headless: bool = False
+    # None if it has no selector.
+    has_ready_pod: bool | None = None
+    # Workload.object of those that do not run and are meant to serve it.
+    workloads: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class Attachment:
     """A VolumeAttachment."""
 
@@ -203,6 +240,7 @@ class NodeRuns:
     # UID/CONTAINER -> the times of its last starts, the oldest first.
     starts: dict[str, tuple[int, ...]] = field(default_factory=dict)
     # UID/CONTAINER -> the end of its newest log that has a line; UID/CONTAINER/termination -> its termination message.
+    # UID/@services -> the Services without a ready pod that the pod's settings name, each as NAMESPACE/NAME.
     # Only of the pods that a finding is about, and filtered by plain_text.sh.
     words: dict[str, tuple[Line, ...]] = field(default_factory=dict)
     # What the node's clock showed at the last boot. Until it was corrected, all times of the node were off as much.
@@ -232,3 +270,4 @@ class Applications:
     down_before: dict[str, int] = field(default_factory=dict)
     # When the API servers failed, if this run has seen that and could date it, and since when it has seen one work.
     api_away: tuple[int, int] = (0, 0)
+    services: tuple[Service, ...] = field(default=(), metadata=OPTIONAL)

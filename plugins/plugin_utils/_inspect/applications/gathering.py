@@ -12,6 +12,7 @@ from .applications import Applications
 from .asking import EXAMINED, Api, Question, Unread
 from .examining import counted, examined, is_ready, pod_facts
 from .owners import other_workloads, unexplained
+from .services import services_beside
 from .tables import BUILT_IN, OVERVIEW, Row
 
 __all__ = ["Api", "Question", "gather"]
@@ -57,7 +58,7 @@ def _gathered(api: Api, question: Question) -> Applications:
         workloads=tuple(kept),
         images_that_run=tuple(sorted(images & {image for row in running for image in row.images})),
     )
-    return _with_volumes(api, found)
+    return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, question)))
 
 
 def _first(rows: Sequence[Row], *, has_ended: bool) -> list[Row]:

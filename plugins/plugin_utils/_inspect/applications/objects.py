@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import Any
 
 from ..addons.addon_facts import ApiObject, dig
 from ..excerpt import excerpt
-from .applications import Attachment, Claim, Container, Ending, Event, Pod, Volume
+from .applications import Attachment, Claim, Container, Ending, Event, Mount, Pod, Volume
 from .tables import Row, epoch
 
 __all__ = [
@@ -38,8 +38,9 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
     why = status if status.get("reason") else conditions.get("PodScheduled", {})
     owner = next((each for each in about.get("ownerReferences") or () if each.get("controller")), None)
     volumes = spec.get("volumes") or ()
-    claims = [dig(volume, "persistentVolumeClaim", "claimName") for volume in volumes]
-    claims += [f"{row.name}-{volume['name']}" for volume in volumes if "ephemeral" in volume]
+    claims = {volume["name"]: dig(volume, "persistentVolumeClaim", "claimName") for volume in volumes}
+    claims |= {volume["name"]: f"{row.name}-{volume['name']}" for volume in volumes if "ephemeral" in volume}
+    claims = {volume: f"{row.space}/{claim}" for volume, claim in claims.items() if claim}
     return Pod(
         name=f"{row.space}/{row.name}",
         uid=about["uid"],
@@ -58,9 +59,31 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         owner=f"{owner['kind']}/{owner['name']}" if owner else "",
         revision=row.revision,
         containers=(*_containers(whole, "initContainer"), *_containers(whole, "container")),
-        claims=tuple(f"{row.space}/{name}" for name in claims if name),
+        claims=tuple(claims.values()),
         secrets=tuple(f"{row.space}/{name}" for name in dict.fromkeys(_secrets(spec))),
+        mounts=_mounts(spec, claims),
+        address="" if spec.get("hostNetwork") else status.get("podIP", ""),
     )
+
+
+def _mounts(spec: ApiObject, claims: Mapping[str, str]) -> tuple[Mount, ...]:
+    """Return the first writable mount of each claim and each directory of the node. `claims` has them by volume."""
+    sources = {volume["name"]: volume.get("hostPath") or {} for volume in spec.get("volumes") or ()}
+    directories = {name: source.get("path", "") for name, source in sources.items() if _is_directory(source)}
+    found: dict[tuple[str, str], Mount] = {}
+    for container in (*(spec.get("containers") or ()), *(spec.get("initContainers") or ())):
+        for mount in container.get("volumeMounts") or ():
+            name, below = mount["name"], mount.get("subPath", "")
+            claim, directory = claims.get(name, ""), directories.get(name, "")
+            if (claim or directory) and not mount.get("readOnly"):
+                found.setdefault((name, below), Mount(mount["mountPath"], claim, directory, below))
+    return tuple(found.values())
+
+
+def _is_directory(host_path: ApiObject) -> bool:
+    """Tell whether a hostPath may be a directory with data: no socket, no device, and none of the kernel's."""
+    is_of_kernel = f"{host_path.get('path', '')}/".startswith(("/proc/", "/sys/", "/dev/"))
+    return host_path.get("type", "") in ("", "Directory", "DirectoryOrCreate") and not is_of_kernel
 
 
 def _containers(pod: ApiObject, sort: str) -> Iterator[Container]:

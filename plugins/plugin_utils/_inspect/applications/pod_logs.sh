@@ -1,5 +1,6 @@
 # shellcheck shell=sh
 # Section pod_logs: the last lines and the termination message of the containers of the pods KR_SET_UIDS.
+# Also which of the Services KR_SET_SERVICES the settings of these pods name.
 # All readers of an application's log send it through kr_of_pod.
 kr_section_pod_logs() {
   local uid directory
@@ -10,6 +11,10 @@ kr_section_pod_logs() {
       kr_out "$uid/${directory##*/}" kr_pod_words "$directory"
       kr_out "$uid/${directory##*/}/termination" kr_pod_termination "$directory" "$KUBELET_ROOT/pods/$uid"
     done
+    for directory in /var/log/pods/*_"$uid"; do
+      [ -d "$directory" ] && [ -n "${KR_SET_SERVICES:-}" ] || continue
+      kr_out "$uid/@services" kr_pod_services "$directory"
+    done
   done
 }
 
@@ -18,7 +23,7 @@ kr_pod_words() {
   local file last_lines
   # shellcheck disable=SC2012 # names made by kubelet, by time
   for file in $(ls -1t "$1"/*.log 2>/dev/null | head -n 2); do
-    last_lines=$(kr_limit 3 tail -n 200 "$file" 2>/dev/null | tr -d '\000' | kr_last_words | tail -n 12)
+    last_lines=$(kr_limit 3 tail -n 200 "$file" 2>/dev/null | tr -d '\000' | kr_from_json | kr_last_words | tail -n 20)
     [ -n "$last_lines" ] || continue
     printf '%s\n' "$last_lines" | kr_of_pod "$1"
     return
@@ -35,4 +40,43 @@ kr_pod_termination() {
     kr_limit 3 tail -n 12 "$file" 2>/dev/null | tr -d '\000' | kr_of_pod "$1"
     return
   done
+}
+
+# kr_pod_services DIRECTORY: print each of KR_SET_SERVICES (NAMESPACE/NAME) that the pod whose logs are in that
+# directory is told to use, by a variable, an argument, or a mounted Secret or ConfigMap.
+kr_pod_services() {
+  local pod
+  pod=${1##*/}
+  {
+    kr_pod_values "$1"
+    kr_limit 3 find "$KUBELET_ROOT/pods/${pod##*_}/volumes/kubernetes.io~configmap" -type f -size -200 -exec cat {} +
+  } 2>/dev/null | kr_named_services "${pod%%_*}"
+}
+
+# kr_named_services NAMESPACE <SETTINGS: print each of KR_SET_SERVICES that stands where a server would: in a URL,
+# before a port, or after a word such as "host". Nothing else of the settings is printed.
+kr_named_services() {
+  # shellcheck disable=SC2016 # fields of awk
+  KR_SET_SERVICES=${KR_SET_SERVICES:-} awk -v space="$1" '
+    BEGIN { for (count = split(ENVIRON["KR_SET_SERVICES"], list, " "); count; count--) unseen[list[count]] }
+    function show(service) { if (service in unseen) { print service; delete unseen[service] } }
+    function look_up(host,   label, count) {
+      count = split(host, label, ".")
+      if (count == 1) show(space "/" label[1])
+      if (count == 2) show(space "/" label[2]) # POD.SERVICE
+      if (count == 2 || label[3] == "svc") show(label[2] "/" label[1])
+      if (count == 3 || label[4] == "svc") show(label[3] "/" label[2])
+    }
+    {
+      text = tolower(substr($0, 1, 2000))
+      if (!sub(/^arg /, "", text)) before = "" # only an argument continues the line before
+      if (text ~ /^[ \t]*#/) next
+      while (match(text, /[a-z0-9_.-]+/)) {
+        gap = substr(text, 1, RSTART - 1); word = substr(text, RSTART, RLENGTH); text = substr(text, RSTART + RLENGTH)
+        is_announced = before ~ /^-h$|(host|hostname|addr|address|server|endpoint|service|broker|node|lookup)s?$/
+        is_in_url = gap ~ /(\/\/|@)$/ && text !~ /^(:[^\/ @]*)?@/
+        if (text !~ /^:\/\// && (is_announced || is_in_url || text ~ /^[: ][0-9][0-9]+($|[^0-9a-z@])/)) look_up(word)
+        before = word
+      }
+    }'
 }

@@ -56,3 +56,41 @@ kr_container_record() {
     kr_limit 3 crictl -r "unix://${KR_SOCKET:-}" inspect "$1"
   fi
 }
+
+# kr_from_json <LOG: turn each line of a container's log that is a JSON object with a message into LEVEL: MESSAGE: ERROR,
+# followed by the server that it names. An operator wraps the lines of its database in lines of the level "info", so the
+# innermost level and message count. Routine lines are dropped. The result still has to pass kr_of_pod.
+kr_from_json() {
+  # shellcheck disable=SC2016 # fields of awk
+  awk '
+    # Return the last string with one of these keys. Meanwhile, \001 is an escaped backslash and \002 an escaped quote.
+    function last_of(keys,   rest, value) {
+      for (rest = entry; match(rest, "\"(" keys ")\": ?\"[^\"]*"); rest = substr(rest, RSTART + RLENGTH))
+        value = substr(rest, RSTART, RLENGTH)
+      sub(/^"[^"]*": ?"/, "", value); sub(/(\\n)+$/, "", value); gsub(/\002/, "\"", value); gsub(/\001/, "\\", value)
+      return value
+    }
+    # A single word stays in quotes, where the filter takes it for a value.
+    function quoted(value) { return value ~ / / ? value : "\"" value "\"" }
+    {
+      entry = substr($0, 1, 16384); head = ""
+      if (match(entry, /^[0-9-]+T[^ ]+ std(out|err) [FP] /)) {
+        head = substr(entry, 1, RLENGTH); entry = substr(entry, RLENGTH + 1)
+      } else if (sub(/^[{]"log":"/, "", entry)) {
+        head = $0; sub(/.*"time":"/, "", head); sub(/".*/, " stdout F ", head); sub(/","stream":.*/, "", entry)
+        gsub(/\\\\/, "\001", entry); gsub(/\\"/, "\"", entry); gsub(/\001/, "\\", entry)
+      }
+      if (entry !~ /^[{]"/) { print; next }
+      gsub(/\\\\/, "\001", entry); gsub(/\\"/, "\002", entry)
+      if ((text = last_of("msg|message|@message")) == "") { print; next }
+      level = toupper(last_of("level|lvl|log[.]level|@level|severity|error_severity|s"))
+      error = last_of("error|err|errmsg|error[.]message")
+      server = last_of("host|addr|address|server|endpoint|url")
+      text = quoted(text) (error == "" ? "" : ": " quoted(error)) (server == "" ? "" : " host=" server)
+      if (level ~ /^(E|ERR|ERROR)$/) text = "ERROR: " text
+      else if (level ~ /^(F|FATAL|CRIT|CRITICAL)$/) text = "FATAL: " text
+      else if (level == "PANIC") text = "PANIC: " text
+      else if (level !~ /^(W|WARN|WARNING)?$/ && error == "" && text !~ /FATAL|PANIC|ERROR|[Ww]aiting for/) next
+      print head text
+    }'
+}

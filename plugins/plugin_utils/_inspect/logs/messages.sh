@@ -56,15 +56,18 @@ kr_container() {
   else kr_out "pod ${1#/var/log/pods/}" kr_application_messages "$@"; fi
 }
 
-kr_application_messages() { kr_container_messages "$@" | kr_of_pod "$1" messages; }
+kr_application_messages() { kr_container_log "$1" | kr_from_json | kr_messages "$2" '' | kr_of_pod "$1" messages; }
 
-kr_container_messages() {
+kr_container_messages() { kr_container_log "$1" | kr_messages "$2" ''; }
+
+# kr_container_log DIRECTORY: print the end of the logs of a container's last two runs.
+kr_container_log() {
   local file
   # shellcheck disable=SC2012 # names made by kubelet, by time
   for file in $(ls -1tr "$1"/*.log 2>/dev/null | tail -n 2); do
     kr_limit 3 tail -n 3000 "$file" 2>/dev/null | tr -d '\000'
     printf '\n@run\n'
-  done | kr_messages "$2" ''
+  done
 }
 
 # kr_messages LAST LEVEL <LOG: print the 100 distinct messages that were logged last, without routine ones. Each has the

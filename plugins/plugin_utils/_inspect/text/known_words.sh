@@ -30,13 +30,13 @@ KR_COMMON_WORDS='
   ask assert assertion assign associate assume async atomic attach attempt attribute audit auth authenticate authority
   authorize auto autoconfigure automatic automatically available await awaiting back backend background backlog
   backoff backup balancer base batch bbolt bean bearer begin big bin binary bind binlog bit blob block body bolt bool
-  boolean boot bootstrap bound br brace branch break bridge broker bucket buffer bug build builtin bundle bus busy
+  bogus boolean boot bootstrap bound br brace branch break bridge broker bucket buffer bug build builtin bundle bus busy
   byte bytecode ca cache calico call callback caller cancel capability capacity case cast catalog catch caught cause
   ceph cert certificate cgroup chain change channel char character chdir check checkpoint checksum child chmod chown
   cidr cilium cipher claim class classpath clean cleanup clear cli client clock clone close cluster cmd cni cni0 code
   codec collation collect collection column com command commit common communicate communication compatible compile
   complete component compress concurrent condition conf config configmap configuration configure conflict conn
-  conntrack consensus consider consistency consistent console constraint construct constructor consume consumer
+  conntrack consensus consider consist consistency consistent console constraint construct constructor consume consumer
   contact contain container containerd content context continue control controller convert cookie coordinator copy
   core coredns correctly corruption count cpu crash crc create creation credential cri csi curl current currently
   cursor custom cycle daemon data database datadir datasource date db dead deadlock decode decrypt decryption default

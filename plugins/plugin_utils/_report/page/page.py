@@ -194,11 +194,12 @@ def _causes(findings: Collection[Finding], writer: Writer) -> list[Effect]:
     for depth, finding in walk(findings):
         del levels[depth:]
         beside = levels[-1].effects if levels else roots
-        if finding.code not in beside:
-            beside[finding.code] = Effect(finding.code, finding.severity)
-            entries.append(beside[finding.code])
-        beside[finding.code].hosts.append(finding.host)
-        levels.append(beside[finding.code])
+        name = finding.code if depth else f"{finding.code} {finding.fault}"
+        if name not in beside:
+            beside[name] = Effect(finding.code, finding.severity)
+            entries.append(beside[name])
+        beside[name].hosts.append(finding.place)
+        levels.append(beside[name])
     for entry in entries:
         entry.nodes = writer.names.short(list(dict.fromkeys(entry.hosts)))
     return list(roots.values())

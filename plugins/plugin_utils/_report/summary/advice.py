@@ -8,7 +8,9 @@ from dataclasses import replace
 
 from ..._diagnose.addons.faults import fault_of, network_fault
 from ..._diagnose.applications.accounts import accounts
+from ..._diagnose.applications.data_paths import data_paths, has_damaged_data
 from ..._diagnose.applications.following import CODES
+from ..._diagnose.applications.wording import title_of
 from ..._diagnose.common.advice import CORRECT_SETTING, READ_LOG, Advice
 from ..._diagnose.edits.components import unit_of
 from ..._diagnose.edits.failure import RUNTIME, broken, failure_of
@@ -35,6 +37,14 @@ _COMPONENTS = {
 _KUBECTL = re.compile(r"(?:^|[;&|] )kubectl ")
 _LOG = READ_LOG.text
 _NO_IMAGE = "let {} pull the image that the problem names, or import that image there"
+_CREATE_REQUIRED = Advice(
+    "create that workload or scale it up, or correct its name in kuberevive_required_workloads",
+    "kubectl get deployments,statefulsets,daemonsets -A",
+)
+_COPY_FIRST = (
+    "{workload} fails at its own files. Follow the runbook that the problem names, and copy {data} before you change a"
+    " file there"
+)
 _READ_JOURNAL = Advice("remove the cause of the errors in its journal", "journalctl -b -p err -n 40 --no-pager")
 _START_TOGETHER = Advice(
     "save the StatefulSet, and set podManagementPolicy: Parallel in that file. Delete the StatefulSet with"
@@ -72,6 +82,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
 def _for_workload(finding: Finding, usual: Advice, cluster: Cluster) -> Advice | None:
     """Return the advice for the pod of a workload that is down, or None."""
     account = accounts(cluster).get(finding.object) if finding.code in CODES else None
+    if account is None and finding.code == "workload.required_down":
+        return _CREATE_REQUIRED
     if account is None or account.pod is None:
         return None
     space, pod = account.pod.name.split("/")
@@ -79,8 +91,13 @@ def _for_workload(finding: Finding, usual: Advice, cluster: Cluster) -> Advice |
         name = account.workload.name.partition("/")[2]
         return _START_TOGETHER.filled({"space": (space,), "name": (name,)})
     shows = ("logs", pod, "--all-containers") if account.error.is_logged else ("describe", "pod", pod)
+    command = shlex.join(("kubectl", "-n", space, *shows))
+    if has_damaged_data(account):
+        paths = " and ".join(volume.path for volume in data_paths(account.pod, cluster))
+        data = f"{paths} on {account.pod.node}" if paths else "its volume"
+        return Advice(_COPY_FIRST.format(workload=title_of(account.workload), data=data), command, is_exact=True)
     text = _NO_IMAGE.format(account.pod.node) if "ImagePull" in account.pod.status else usual.text
-    return Advice(text, shlex.join(("kubectl", "-n", space, *shows)))
+    return Advice(text, command)
 
 
 def _with_log(finding: Finding, usual: Advice, node: Node | None, cluster: Cluster) -> Advice:

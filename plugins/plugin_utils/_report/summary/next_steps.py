@@ -229,19 +229,19 @@ def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
 def _root_causes(
     judgement: Judgement, cluster: Cluster, covered: Collection[tuple[str, str]], stopped: Stopped
 ) -> list[list[tuple[Finding, ...]]]:
-    """Return the root causes that need the operator, each with its consequences, grouped by code.
+    """Return the root causes that need the operator, each with its consequences, grouped by code and fault.
 
     Critical groups come first, and among them those that a consent would repair. Before all of these comes a volume
     that is not on its disk: the consent to start its pod anyway is the last resort.
     """
     trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
-    groups: dict[tuple[bool, bool, str, str], list[tuple[Finding, ...]]] = {}
+    groups: dict[tuple[bool, bool, str, str, str], list[tuple[Finding, ...]]] = {}
     for tree in trees:
         consent = to_give(no) if (no := _asking(tree, stopped)) else ""
         is_critical = any(each.severity == "critical" for each in tree)
         is_harmless = tree[0].severity == "info" or tree[0].settling
         if consent or not ((tree[0].code, tree[0].host) in covered or (is_harmless and not is_critical)):
-            groups.setdefault((not is_critical, not consent, tree[0].code, consent), []).append(tree)
+            groups.setdefault((not is_critical, not consent, tree[0].code, consent, tree[0].fault), []).append(tree)
     return [groups[key] for key in sorted(groups, key=lambda key: (not key[2].startswith("host.volume_"), *key[:2]))]
 
 
@@ -255,7 +255,7 @@ def _asking(tree: Sequence[Finding], stopped: Stopped) -> Refusal | None:
 def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
     """Return the next step for a root cause: give a consent, wait, or solve it by hand."""
     root, cluster, again = tree[0], case.cluster, tuple(case.again)
-    what = case.numbering.name((root.code,), root.host)
+    what = case.numbering.name_of(root)
     if isinstance(root, SiteFinding):
         return NextStep(f"Solve {what} by hand: {root.advice.rstrip('.')}. Then run:", again, task=f"Solve {what}")
     if root.code == "cold.repair_not_lasting":
@@ -276,7 +276,7 @@ def _for_problem(tree: Sequence[Finding], hosts: str, case: _Case) -> NextStep:
 
 def _by_hand(finding: Finding, advice: Advice, no: Refusal | None, case: _Case) -> NextStep:
     """Return the next step that leaves a finding to the operator, and says why."""
-    what = case.numbering.name((finding.code,), finding.host)
+    what = case.numbering.name_of(finding)
     declared = finding_types().get(finding.code)
     if no is not None:
         text = f"{case.section(no)} says why it was not repaired. With that in mind, {advice.text}."
@@ -295,7 +295,7 @@ def _last_resort(trees: Sequence[Sequence[Finding]], case: _Case) -> list[NextSt
     if _asking(trees[0], case.stopped) or (first := next(asking, None)) is None:
         return []
     step, root = _for_refusal(first, case), trees[0][0]
-    what = case.numbering.name((root.code,), root.host)
+    what = case.numbering.name_of(root)
     return [step._replace(text=f"If you cannot solve {what}, there is a last resort. {step.text}", decides=0)]
 
 

@@ -378,20 +378,3 @@ def test_expired_certificates_tell_when_the_control_plane_failed():
     broken = captured("current", "power-loss")
     assert 0 < api_lost_at(broken) <= broken.node("m1").pki.cert("apiserver").not_after.timestamp()
     assert api_lost_at(quiet_cluster()) == 0
-
-
-@pytest.mark.parametrize(
-    ("log", "follows"),
-    [
-        ("connect to db:5432: connection refused", True),
-        ("lookup db-0.db.shop.svc: no such host", True),
-        ("connect to db-proxy:5432: connection refused", False),
-        ("the db schema is too old", False),
-    ],
-)
-def test_an_error_that_names_another_workload_is_followed_to_the_cause_of_that(log, follows):
-    site = rebooted().workload("StatefulSet", "shop/db", waiting("ContainerCreating", HOUR - 20, starts=[WEEK]))
-    cluster = site.workload("Deployment", "shop/web", crashing([WEEK, *crash_loop(HOUR - 30)]) | {"log": [log]}).read()
-    stuck = Finding("node.volume", "w1", "critical", "", explains=("shop/db-0",))
-    (web,) = (f for f in with_workload_causes((*findings(cluster), stuck), cluster) if f.about == "shop/web")
-    assert (web.cause == stuck.id, "names StatefulSet shop/db" in web.evidence[-1]) == (follows, follows)

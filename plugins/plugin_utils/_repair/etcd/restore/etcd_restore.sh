@@ -184,7 +184,7 @@ kr_from_database() {
   [ -z "${KR_ARG_ORIGIN:-}" ] || KR_BUMPED=yes # the controller has written it with higher revisions
   [ -n "$KR_BUMPED" ] || kr_raise "$KR_TRIAL/new/member/snap/db" || :
   mv "$KR_TRIAL/new/member" "$KR_TRIAL/member" || kr_fail "could not move $KR_TRIAL/new/member"
-  kr_note "restored ${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}: $KR_KEY_COUNT keys"
+  kr_note "restored ${KR_ARG_ORIGIN:-$KR_ARG_DATABASE}: $KR_KEY_COUNT records, with the old versions of keys"
 }
 
 # kr_not_restored RC: fail the step. Unless time, space or memory ran out, note the file as damaged, so that the next
