@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from .._typed.values import role
-from ..model import Cluster, Finding, Judgement, by_key
+from ..model import Cluster, Finding, Diagnosis, by_key
 from .applications.required import URLS, WORKLOADS
 from .common.checklist import CHECKS
 from .common.health_tests import SYMPTOMS, broken_by
@@ -96,11 +96,11 @@ def _why_not_now(finding: Finding) -> str:
     return "a function of the cluster fails because of this" if broken_by(finding) else ""
 
 
-def set_aside(judgement: Judgement) -> Judgement:
-    """Move the accepted findings out of the judgement's findings. What follows from one names it in its evidence."""
-    accepted = by_key(finding for finding in judgement.findings if finding.accepted)
+def set_aside(diagnosis: Diagnosis) -> Diagnosis:
+    """Move the accepted findings out of the diagnosis's findings. What follows from one names it in its evidence."""
+    accepted = by_key(finding for finding in diagnosis.findings if finding.accepted)
     if not accepted:
-        return judgement
+        return diagnosis
 
     def unlinked(finding: Finding) -> Finding:
         if (cause := accepted.get(finding.cause_key)) is None:
@@ -109,7 +109,7 @@ def set_aside(judgement: Judgement) -> Judgement:
         return replace(finding.following(None), evidence=(remark, *finding.evidence))
 
     return replace(
-        judgement,
-        findings=tuple(unlinked(finding) for finding in judgement.findings if not finding.accepted),
-        accepted=(*judgement.accepted, *(finding for finding in judgement.findings if finding.accepted)),
+        diagnosis,
+        findings=tuple(unlinked(finding) for finding in diagnosis.findings if not finding.accepted),
+        accepted=(*diagnosis.accepted, *(finding for finding in diagnosis.findings if finding.accepted)),
     )

@@ -32,7 +32,7 @@ from .unanswered import explained
 from .views.gone_hosts import joining
 from .views.last_shutdown import is_late, last_shutdown
 
-__all__ = ["at_boot", "causes", "finding_types", "judge", "layers_of", "load"]
+__all__ = ["at_boot", "causes", "finding_types", "diagnose", "layers_of", "load"]
 
 
 @dataclass(frozen=True)
@@ -105,7 +105,7 @@ def layers_of() -> dict[str, str]:
     return {code: each.layer for each in CHECKS for code in each.codes}
 
 
-def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
+def diagnose(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Run the checks of these layers. Return the findings, root causes first, and each check's outcome per node."""
     declared = finding_types()
     wanted = set(layers)

@@ -14,22 +14,22 @@ from .boot.differences import Difference, unchanged
 from .common.checklist import AtBoot
 from .common.runbooks import refs_for
 from .edits.components import COMPONENTS, is_running
-from .engine import at_boot, finding_types, judge
+from .engine import at_boot, finding_types, diagnose
 from .kubelet.start_needs import lacks
 
-__all__ = ["judge_next_boot"]
+__all__ = ["diagnose_next_boot"]
 
 _VITAL = "it is unknown whether the node comes back after a reboot"
 
 
-def judge_next_boot(cluster: Cluster) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
+def diagnose_next_boot(cluster: Cluster) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Return what is wrong with each node after it has rebooted alone, and the outcomes of the checks.
 
     A critical finding means that its host would not come back, and a warning is a risk. A vital outcome in the state
     could_not_tell means that neither can be ruled out.
     """
     after = after_boot(cluster)
-    findings, outcomes = judge(after)
+    findings, outcomes = diagnose(after)
     findings += _unseen(findings, after)
     declared = at_boot()
     kept = [found for finding in findings if (found := _after_boot(finding, declared[finding.code], after))]

@@ -12,7 +12,7 @@ from .._diagnose.common.sizes import counted
 from .._diagnose.site_findings import SiteFinding
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Cluster, Finding, Forecast, Judgement, Outcome, Refusal, Step
+from ..model import Cluster, Finding, Forecast, Diagnosis, Outcome, Refusal, Step
 from .alike import NodeMessage, Wording
 from .choices import Listed, listed, without_choice
 from .node_ranges import NodeNames
@@ -105,9 +105,9 @@ class Writer:
         entries = [self._problem(each, stuck, is_quoted) for each in problems]
         return Section(title, entries) if entries else None
 
-    def accepted(self, judgement: Judgement) -> Section | None:
+    def accepted(self, diagnosis: Diagnosis) -> Section | None:
         """Return the section of accepted findings, with one entry for each code and reason, or None."""
-        alike = grouped(((f.code, f.accepted), (f.place, f.summary)) for f in judgement.accepted)
+        alike = grouped(((f.code, f.accepted), (f.place, f.summary)) for f in diagnosis.accepted)
         entries = [self._entry(f"{code} (reason: {reason}) on ", said, " -") for (code, reason), said in alike.items()]
         return Section("Accepted, and not repaired:", entries) if entries else None
 
@@ -160,10 +160,10 @@ class Writer:
                 found.append(f"{len(same) - 2} more such lines{where} are in report.json")
         return tuple(found)
 
-    def could_not_tell(self, judgement: Judgement) -> Section | None:
+    def could_not_tell(self, diagnosis: Diagnosis) -> Section | None:
         """Return the section of checks without a result: an entry per reason, and one for all that findings explain."""
-        reported = {finding.id for finding in judgement.findings}
-        own = [each for each in judgement.unknown if each.cause not in reported]
+        reported = {finding.id for finding in diagnosis.findings}
+        own = [each for each in diagnosis.unknown if each.cause not in reported]
         said = [NodeMessage(host, o.lacks or tidy(o.why), o) for o in own for host in (o.on or (o.host,))]
         entries = []
         for reason in self.wording.grouped(said):
@@ -172,11 +172,11 @@ class Writer:
             text = f"no {lacks} on {hosts}: install {packages(lacks)}" if lacks else f"{hosts}: {reason.text}"
             if reason.others:
                 text += f" (likewise on {self.names.short(reason.others)})"
-            unknown = () if judgement.critical else tuple(vital.values())
+            unknown = () if diagnosis.critical else tuple(vital.values())
             entries.append(Entry(text, " *", "warning", unknown) if vital else Entry(text))
         entries.sort(key=lambda entry: not entry.mark)
         what = " (*: the cluster cannot be called healthy without it)" if entries and entries[0].mark else ""
-        if explained := [each for each in judgement.unknown if each.cause in reported]:
+        if explained := [each for each in diagnosis.unknown if each.cause in reported]:
             if not entries:
                 return Section(_because(explained), [])
             entries.append(Entry(_because(explained).rstrip(".")))
@@ -246,14 +246,14 @@ class Writer:
             entries.append(Entry(f"the result of {counted(expected.unknown, 'check')} of what is not running now"))
         return [*found, Section("Only the run can show:", entries)] if entries else found
 
-    def would_be_left(self, judgement: Judgement) -> Section | None:
+    def would_be_left(self, diagnosis: Diagnosis) -> Section | None:
         """Return the section of problems that the steps of --check would not repair, or None."""
         title = "Would be left:"
-        left = {self.numbering.of_finding(finding) for finding in judgement.findings}
+        left = {self.numbering.of_finding(finding) for finding in diagnosis.findings}
         known = [each.number for each in self.numbering.present if each.number in left]
         entries = [Entry(numbered(known))] if known else []
         shown = {tidy(line) for each in self.numbering.present for root in each.roots for line in root.evidence}
-        later = self.problems(title, self.numbering.later, judgement.refusals)
+        later = self.problems(title, self.numbering.later, diagnosis.refusals)
         for entry in later.entries if later else ():
             entries.append(entry._replace(details=tuple(line for line in entry.details if line not in shown)))
         return Section(title, entries) if entries else None

@@ -10,7 +10,7 @@ from .._diagnose.common.grouping import grouped
 from .._diagnose.common.sizes import counted
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Finding, Judgement, Outcome, Refusal, Step
+from ..model import Finding, Diagnosis, Outcome, Refusal, Step
 from .choices import as_lines, listed
 from .consequences import walk
 from .entries import Writer
@@ -25,11 +25,11 @@ _OF_THE_RUN = "Checks that only the run can answer:"
 
 
 def in_full(
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     writer: Writer,
     done: Collection[StepReport] | None,
     inside: Collection[str],
-    observed: Judgement | None,
+    observed: Diagnosis | None,
 ) -> Iterator[Line]:
     """Yield the lines of the full report.
 
@@ -39,21 +39,21 @@ def in_full(
         yield from _findings("Problems (root cause first):", observed, writer)
     if done is not None:
         yield from _done(done, writer)
-    yield from _findings("Would be left:" if observed else "Problems (root cause first):", judgement, writer)
-    yield from _unproven(judgement.unproven)
-    yield from _unknown_lines(judgement.unknown)
+    yield from _findings("Would be left:" if observed else "Problems (root cause first):", diagnosis, writer)
+    yield from _unproven(diagnosis.unproven)
+    yield from _unknown_lines(diagnosis.unknown)
     if done is None:
-        yield from _plan(_PLAN, judgement.steps, inside)
+        yield from _plan(_PLAN, diagnosis.steps, inside)
     else:
-        yield from _plan(NOT_ATTEMPTED, not_attempted(judgement, done), inside)
-    yield from _refused(judgement.refusals, writer)
-    if judgement.undecided:
+        yield from _plan(NOT_ATTEMPTED, not_attempted(diagnosis, done), inside)
+    yield from _refused(diagnosis.refusals, writer)
+    if diagnosis.undecided:
         yield from (Line(""), Line("Not possible yet:"))
-        yield from (Line(f"  {r.host}: {r.reason} ({', '.join(r.codes)})") for r in judgement.undecided)
-    if judgement.forecast:
-        yield from _expected("Expected to be cleared:", judgement.forecast.cleared)
-        yield from _expected("Only the run can show whether these go away:", judgement.forecast.awaited)
-        yield from _unknown_lines([replace(each, vital="") for each in judgement.forecast.unknown], _OF_THE_RUN)
+        yield from (Line(f"  {r.host}: {r.reason} ({', '.join(r.codes)})") for r in diagnosis.undecided)
+    if diagnosis.forecast:
+        yield from _expected("Expected to be cleared:", diagnosis.forecast.cleared)
+        yield from _expected("Only the run can show whether these go away:", diagnosis.forecast.awaited)
+        yield from _unknown_lines([replace(each, vital="") for each in diagnosis.forecast.unknown], _OF_THE_RUN)
 
 
 def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
@@ -63,10 +63,10 @@ def _expected(title: str, findings: Collection[Finding]) -> Iterator[Line]:
     yield from (Line(f"  {each.host}  {each.code}: {each.summary}") for each in findings)
 
 
-def _findings(title: str, judgement: Judgement, writer: Writer) -> Iterator[Line]:
-    if judgement.findings:
+def _findings(title: str, diagnosis: Diagnosis, writer: Writer) -> Iterator[Line]:
+    if diagnosis.findings:
         yield from (Line(""), Line(title))
-    for depth, finding in walk(judgement.findings):
+    for depth, finding in walk(diagnosis.findings):
         indent = "  " + "    " * depth
         arrow = "-> " if depth else f"{writer.numbering.of_finding(finding)} "
         text = f"{indent}{arrow}{finding.severity.upper():8} {finding.place}  {finding.code}: {finding.summary}"

@@ -9,14 +9,14 @@ from .._diagnose.causes import causes_of
 from .._repair.phases import PHASES, RECOVERY
 from .._repair.predict import predict
 from .._repair.registry import KINDS
-from ..model import Cluster, Finding, Forecast, Judgement, Refusal, Step, by_key
-from .judgement import judged
+from ..model import Cluster, Finding, Forecast, Diagnosis, Refusal, Step, by_key
+from .diagnosis import diagnosed
 
 __all__ = ["after_check", "before_run"]
 
 
-def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -> Judgement:
-    """Return the judgement with each refusal as it will stand when its turn comes.
+def before_run(now: Diagnosis, cluster: Cluster, inside: Collection[str] = ()) -> Diagnosis:
+    """Return the diagnosis with each refusal as it will stand when its turn comes.
 
     Earlier steps may turn a refusal into a step, or make it needless. A refusal that asks for consent now is always
     kept. `inside` holds the hosts of --limit.
@@ -37,7 +37,7 @@ def before_run(now: Judgement, cluster: Cluster, inside: Collection[str] = ()) -
                 order[_key(step)] = known.get(_key(step), step)
         if taken := [step for step in due if not inside or step.host in inside]:
             cluster = predict(cluster, taken)
-            then = judged(cluster)
+            then = diagnosed(cluster)
     left = {(finding.code, finding.host) for finding in then.findings}
     stay = [r for r in refused.values() if any((code, r.host) in left for code in r.codes)]
     return replace(
@@ -58,8 +58,8 @@ def _in_order(planned: Collection[Step], order: Mapping[tuple[str, str], Step]) 
     return tuple(steps)
 
 
-def after_check(predicted: Judgement, observed: Judgement) -> Judgement:
-    """Return the judgement of what would be left after the steps of --check, with a Forecast of the rest.
+def after_check(predicted: Diagnosis, observed: Diagnosis) -> Diagnosis:
+    """Return the diagnosis of what would be left after the steps of --check, with a Forecast of the rest.
 
     `observed` judges the same facts without those steps. A prediction starts nothing, so it still finds etcd silent
     after its certificates were renewed. Such a finding is awaited, not left: only a real run can show it gone.

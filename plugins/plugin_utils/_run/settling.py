@@ -29,7 +29,7 @@ from .._inspect.text.manifests import ManifestUnreadable, component_of, pod_of
 from .._repair.clients.api_access import asking_args, peer_url
 from .._repair.registry import KINDS
 from .._repair.step_report import StepReport
-from ..model import Cluster, Finding, Judgement, Node, by_key
+from ..model import Cluster, Finding, Diagnosis, Node, by_key
 
 __all__ = [
     "NO_OBSTACLE",
@@ -40,7 +40,7 @@ __all__ = [
     "is_still",
     "is_unproven_yet",
     "may_get_api",
-    "others_may_settle",
+    "others_may_recover",
     "repaired",
     "starts_addon",
     "stuck",
@@ -82,9 +82,9 @@ def expected(findings: Iterable[Finding], cluster: Cluster, done: Iterable[StepR
     return tuple(replace(each, settling=False) if each.settling and not may_pass(each) else each for each in findings)
 
 
-def is_unproven_yet(judgement: Judgement, cluster: Cluster) -> bool:
+def is_unproven_yet(diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Tell whether a vital check lacks its result while the add-ons are on their way, so that waiting can prove it."""
-    is_awaited = bool(judgement.unproven and unserved(cluster)) and not has_stalled(cluster)
+    is_awaited = bool(diagnosis.unproven and unserved(cluster)) and not has_stalled(cluster)
     return is_awaited and any(is_starting(cluster, node) for node in _telling(cluster))
 
 
@@ -93,27 +93,27 @@ def _telling(cluster: Cluster) -> list[Node]:
     return [node for node in cluster.nodes if node.name in cluster.motions or not cluster.motions]
 
 
-def is_still(judgement: Judgement, cluster: Cluster) -> bool:
+def is_still(diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Tell whether the run has waited in vain, or has repaired nothing while no finding and no node is on its way."""
     if has_stalled(cluster):
         return True
-    if has_repaired(cluster) or any(each.settling for each in expected(judgement.findings, cluster)):
+    if has_repaired(cluster) or any(each.settling for each in expected(diagnosis.findings, cluster)):
         return False
-    return not is_unproven_yet(judgement, cluster) and not any(has_just_started(cluster, n) for n in cluster.nodes)
+    return not is_unproven_yet(diagnosis, cluster) and not any(has_just_started(cluster, n) for n in cluster.nodes)
 
 
-def to_watch(judgement: Judgement, cluster: Cluster, *, has_waited: bool = False) -> dict[str, list[str]]:
+def to_watch(diagnosis: Diagnosis, cluster: Cluster, *, has_waited: bool = False) -> dict[str, list[str]]:
     """Map the hosts that have to be measured to their programs that do not work yet.
 
     Until the run has waited for a while, nothing is measured unless a problem may pass by itself, and no start of the
     last moments says that it will.
     """
     nodes = {node.name: node for node in cluster.hosts if node.reachable and not node.distribution}
-    hopeful = [f for f in judgement.findings if f.settling and f.host in nodes and not repeats(f, cluster)]
+    hopeful = [f for f in diagnosis.findings if f.settling and f.host in nodes and not repeats(f, cluster)]
     hosts = [each.host for each in hopeful if each.severity == "critical"]
-    if has_waited or (unserved(cluster) and (hosts or judgement.unproven)):
+    if has_waited or (unserved(cluster) and (hosts or diagnosis.unproven)):
         hosts += [name for name, node in nodes.items() if starts_addon(node)]
-        hosts += [each.host for each in judgement.unproven if each.host in nodes]
+        hosts += [each.host for each in diagnosis.unproven if each.host in nodes]
     if not has_waited and all(has_just_started(cluster, nodes[host]) for host in hosts):
         return {}
     central = (node.name for node in cluster.control_plane if node.name in nodes)
@@ -128,11 +128,11 @@ def starts_addon(node: Node) -> bool:
     return node.kubelet is not None and any(role_of(workload_of(pod)) for pod in node.kubelet.needs.pods.waiting)
 
 
-def what_is_down(judgement: Judgement, cluster: Cluster) -> set[str]:
+def what_is_down(diagnosis: Diagnosis, cluster: Cluster) -> set[str]:
     """Return the ids of the findings about components and nodes that are down, and the add-ons that wait on a node."""
     nodes = ((node.name, node.kubelet.needs.pods.waiting) for node in cluster.nodes if node.kubelet is not None)
     addons = {f"{name}@{host}" for host, pods in nodes for name in map(workload_of, pods) if role_of(name)}
-    return addons | {finding.id for finding in judgement.findings if finding.code in _PROGRAMS}
+    return addons | {finding.id for finding in diagnosis.findings if finding.code in _PROGRAMS}
 
 
 def has_repaired(cluster: Cluster) -> bool:
@@ -140,25 +140,25 @@ def has_repaired(cluster: Cluster) -> bool:
     return any(state != "refused" for state in cluster.attempts.values())
 
 
-def awaits_api(judgement: Judgement, cluster: Cluster) -> bool:
+def awaits_api(diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Tell whether this run's repairs may yet bring back API servers or kubelets, which controller repairs need."""
-    if "done" not in cluster.attempts.values() or awaits_restore(judgement):
+    if "done" not in cluster.attempts.values() or awaits_restore(diagnosis):
         return False
     masters = (node for node in cluster.masters if node.reachable)
     if all(
         any(exits(cluster, node, name) for name in (RUNTIME, "kubelet", "etcd", "kube-apiserver")) for node in masters
     ):
         return False
-    return any(each.settling for each in expected(judgement.findings, cluster))
+    return any(each.settling for each in expected(diagnosis.findings, cluster))
 
 
-def may_get_api(judgement: Judgement, cluster: Cluster) -> bool:
+def may_get_api(diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Tell whether no API server works, but one may come after this run's repairs, at the end of its back-off."""
-    if serving(cluster) or awaits_restore(judgement):
+    if serving(cluster) or awaits_restore(diagnosis):
         return False
     changed = {host for (__, host), state in cluster.attempts.items() if state == "done"}
-    critical = {finding.id for finding in judgement.critical}
-    final = (no for no in judgement.refusals if not no.later)
+    critical = {finding.id for finding in diagnosis.critical}
+    final = (no for no in diagnosis.refusals if not no.later)
     blocked = {no.host for no in final if any(f"{code}@{no.host}" in critical for code in no.codes)}
     has_candidate = any(node.reachable and node.name not in blocked for node in cluster.masters)
     return has_candidate and any(node.name in changed for node in cluster.control_plane)
@@ -197,19 +197,19 @@ def _subject(finding: Finding) -> str:
     return finding.object or (finding.about if is_reported else finding.host)
 
 
-def others_may_settle(judgement: Judgement, cluster: Cluster) -> bool:
+def others_may_recover(diagnosis: Diagnosis, cluster: Cluster) -> bool:
     """Tell whether a node without an open problem was repaired or is starting, and can expect an API server."""
-    blocked = stuck_on(judgement.findings)
+    blocked = stuck_on(diagnosis.findings)
     masters = [node for node in cluster.masters if node.reachable]
     has_api = any(node.name not in blocked or (node.apiserver and node.apiserver.serves) for node in masters)
     repaired_hosts = {host for (__, host), state in cluster.attempts.items() if state == "done"}
-    starting = {finding.host for finding in judgement.findings if finding.settling and _subject(finding) not in blocked}
-    return has_api and not awaits_restore(judgement) and bool((repaired_hosts | starting) - blocked.keys())
+    starting = {finding.host for finding in diagnosis.findings if finding.settling and _subject(finding) not in blocked}
+    return has_api and not awaits_restore(diagnosis) and bool((repaired_hosts | starting) - blocked.keys())
 
 
-def awaits_restore(judgement: Judgement) -> bool:
+def awaits_restore(diagnosis: Diagnosis) -> bool:
     """Tell whether no API server can become ready until the operator allows a restore of etcd."""
-    return any(r.consent and "etcd.quorum_lost" in r.codes for r in judgement.refusals)
+    return any(r.consent and "etcd.quorum_lost" in r.codes for r in diagnosis.refusals)
 
 
 def repaired(cluster: Cluster, steps: Iterable[StepReport]) -> set[tuple[str, str]]:

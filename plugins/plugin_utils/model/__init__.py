@@ -5,7 +5,7 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 
 from .cluster import LAYERS, Cluster, Node, facts_of, once
 from .findings import Finding, Outcome, Severity, by_key
-from .judgement import Forecast, Judgement
+from .diagnosis import Forecast, Diagnosis
 from .steps import EFFECT_LABELS, Args_co, Choice, Effects, Refusal, Step, effects_of
 
 __all__ = [
@@ -17,7 +17,7 @@ __all__ = [
     "Effects",
     "Finding",
     "Forecast",
-    "Judgement",
+    "Diagnosis",
     "Node",
     "Outcome",
     "Refusal",

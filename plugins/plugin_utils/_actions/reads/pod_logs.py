@@ -11,7 +11,7 @@ from ..._inspect.applications import pod_runs
 from ..._inspect.applications.applications import Applications, Pod
 from ..._run.store import RunStore
 from ...model import Cluster, Finding
-from ..look import in_parallel
+from ..inspection import in_parallel
 from .read import Reader
 from .sections import ask_sections
 

@@ -11,7 +11,7 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
-from .excuses import HOUR, Failure, excuse_for, outage_during, outage_not_ruled_out
+from .outage_blame import HOUR, Failure, own_fault_proof, outage_during, outage_not_ruled_out
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
 from .outages import DAY, has_had_outage, kubelet_started
@@ -47,7 +47,7 @@ class Account:
     # An outage that may have caused the failure, although the failure did not begin with it.
     suspect: str = ""
     # The proof that the failure is not the cluster's fault, such as "it was down before the boot of w1".
-    excuse: str = ""
+    own_fault: str = ""
     # Which peer the pod of a StatefulSet lacks, as a clause, and whether that is taken for the cause.
     lacks_peer: str = ""
     is_deadlocked: bool = False
@@ -102,7 +102,7 @@ def _rank(account: Account) -> tuple[int, ...]:
     """Put the pod first that says most against the cluster, and a primary that fails before a replica that lacks it."""
     lacks_server = bool(search(account.error.text, "application_lacks_server", "database_only_echoes"))
     signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, account.error.text)
-    return (*(not sign for sign in signs), lacks_server, bool(account.excuse), account.since)
+    return (*(not sign for sign in signs), lacks_server, bool(account.own_fault), account.since)
 
 
 def _is_finished(account: Account) -> bool:
@@ -132,7 +132,7 @@ def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     ran = recorded(cluster).get(workload.object)
     if stop is None or ran is None or ran.ready <= workload.ready:
         return account
-    began, blamed = stop.began.timestamp(), replace(account, outage="the shutdown", suspect="", excuse="")
+    began, blamed = stop.began.timestamp(), replace(account, outage="the shutdown", suspect="", own_fault="")
     if pod is not None and _has_ended_by_itself(pod):
         has_run_again = any(container.ending and container.ending.began > began for container in pod.containers)
         return replace(account, outage="") if has_run_again else blamed
@@ -165,7 +165,7 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
     if suspect and not _needs_no_proof(account, failure, cluster):
         return replace(account, suspect=suspect)
-    return account if suspect or account.is_finding else replace(account, excuse=excuse_for(failure, cluster))
+    return account if suspect or account.is_finding else replace(account, own_fault=own_fault_proof(failure, cluster))
 
 
 def _needs_no_proof(account: Account, failure: Failure, cluster: Cluster) -> bool:

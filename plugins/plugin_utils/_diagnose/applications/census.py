@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
 
-from ...model import Cluster, Finding, Judgement
+from ...model import Cluster, Finding, Diagnosis
 from .accounts import Account, accounts
 from .data_paths import DataPath, data_paths
 from .following import CODES, cause_of
@@ -103,14 +103,14 @@ class Census:
         return f"{names[0]} is down." if names else ""
 
 
-def census(judgement: Judgement, cluster: Cluster) -> Census | None:
+def census(diagnosis: Diagnosis, cluster: Cluster) -> Census | None:
     """Count the workloads. Return None if they were not read: a prediction cannot tell which ones would run."""
     facts = cluster.applications
     if facts is None or cluster.predicted or cluster.asks_next_boot:
         return None
     if why := why_stale(cluster) or facts.unread:
         return Census(unread=why)
-    findings = (*judgement.findings, *judgement.accepted)
+    findings = (*diagnosis.findings, *diagnosis.accepted)
     down = sorted(accounts(cluster).values(), key=lambda account: _urgency(account, cluster))
     listed = sorted((_unready(one, findings, cluster) for one in down[:_LISTED]), key=lambda row: row.fault == "own")
     finished = sum(not workload.runs for workload in facts.workloads) - len(down)
@@ -134,7 +134,7 @@ def _unready(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
         *counts,
         reason,
         *told,
-        proof=account.excuse if fault == "own" else "",
+        proof=account.own_fault if fault == "own" else "",
         cause_object=cause.object if cause else "",
         outage=account.outage,
         volumes=data_paths(account.pod, cluster),
@@ -147,4 +147,4 @@ def _fault(account: Account, findings: Sequence[Finding], cluster: Cluster) -> F
         cause = cause_of(link, findings, cluster)
         if link.faulty_node or (cause is not None and cause.code not in CODES):
             return "cluster"
-    return "own" if account.excuse else "unknown"
+    return "own" if account.own_fault else "unknown"

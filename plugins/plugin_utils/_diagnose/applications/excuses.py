@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from ...model import Cluster
 from .outages import DAY, Outage, api_back_at, outages
 
-__all__ = ["HOUR", "Failure", "excuse_for", "outage_during", "outage_not_ruled_out"]
+__all__ = ["HOUR", "Failure", "own_fault_proof", "outage_during", "outage_not_ruled_out"]
 
 HOUR = 3600
 _AT_ONCE = 5  # seconds in which a controller makes the first revision and the first pod of a new workload
@@ -78,12 +78,12 @@ def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day:
         return _nearest(suspects, failure)
     back = api_back_at(cluster)
     may_be_of_api = back > cluster.now.timestamp() - DAY and back - DAY < failure.since < back
-    if of_the_last_day and may_be_of_api and not excuse_for(failure, cluster):
+    if of_the_last_day and may_be_of_api and not own_fault_proof(failure, cluster):
         return "an outage before the start of the API servers"
     return ""
 
 
-def excuse_for(failure: Failure, cluster: Cluster) -> str:
+def own_fault_proof(failure: Failure, cluster: Cluster) -> str:
     """Return the proof that a failure is not the cluster's fault, or "". Rule out the outages first."""
     later = (one for one in outages(cluster) if one.is_dated and 0 < failure.since < one.began)
     if outage := min(later, key=lambda one: one.began, default=None):

@@ -102,7 +102,7 @@ class FindingType:
     critical_headline: str = ""
     # The possible causes, the most direct first (see causes.py).
     explained_by: tuple[str, ...] = ()
-    # The functions of the cluster whose failure the finding explains (see functions.BREAKS).
+    # The health tests whose failure the finding explains (see health_tests.BREAKS).
     breaks: tuple[str, ...] = ()
     # Pages of docs/runbooks, without ".md". Without one, the report links to the catalogue.
     runbooks: tuple[str, ...] = ()

@@ -1,4 +1,4 @@
-"""Checks of what a canary pod, and the questions from pods, showed of a node."""
+"""Checks of what a canary pod, and the requests from pods, showed of a node."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, 
 from ..common.enumerations import briefly
 from ..common.health_tests import Proof
 from ..common.shared_causes import CERT_UNUSABLE, NO_POD_STARTS, NODE_NOT_READY
-from ..workloads.answers import answers_of, attempted, failed_questions
+from ..workloads.answers import answers_of, attempted, failed_requests
 from .large_packets import losses, lost_above, size_proofs
 from .node_ports import closed_ports, open_on, port_proofs, unreached
 from .outside_names import zones_on
@@ -107,7 +107,7 @@ def _canary(node: Node, cluster: Cluster) -> Verdict:
         summary = f"a new pod does not start on {node.name}"
         return Found("critical", summary, (canary.not_started,), about=canary.lacks)
     stray = cluster.asked[node.name].stray if node.name in cluster.asked else ()
-    if stray and any(stray[0] in (each.source, each.destination) for each in failed_questions(cluster)):
+    if stray and any(stray[0] in (each.source, each.destination) for each in failed_requests(cluster)):
         summary = f"a new pod on {node.name} gets an address outside the pod network"
         return Found("critical", summary, (f"it got {stray[0]}, but the node has {stray[1]}",), about="pod_address")
     return Ok()
@@ -154,16 +154,16 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
 def _without_failure(node: Node, cluster: Cluster) -> Verdict:
     """Return Ok only if the node's pods got answers. An excused failure proves nothing."""
     answers = answers_of(cluster, node.name)
-    working = {each.proof.function for each in answers if each.proof.state == "works"}
-    excused = [each for each in answers if each.proof.state == "not_tested"]
-    for each in excused:
-        if not working or each.proof.function not in _answered_anywhere(cluster) or not each.proof.is_excused:
+    working = {each.proof.health_test for each in answers if each.proof.state == "works"}
+    untested = [each for each in answers if each.proof.state == "not_tested"]
+    for each in untested:
+        if not working or each.proof.health_test not in _answered_anywhere(cluster) or not each.proof.may_be_forbidden:
             return CouldNotTell(each.proof.why, vital=_UNPROVEN)
     if node.name in cluster.asked and (why := cluster.asked[node.name].untried):
         return CouldNotTell(why, vital=_UNPROVEN)
     if (canary := cluster.pod_canaries.get(node.name)) and canary.unreached and not working:
         return CouldNotTell(f"a new pod cannot {canary.unreached}, which a network policy may forbid", vital=_UNPROVEN)
-    if unproven := [each for each in excused if each.proof.function not in working]:
+    if unproven := [each for each in untested if each.proof.health_test not in working]:
         return CouldNotTell(unproven[0].proof.why)
     return Ok() if working else NotApplicable("no pod could be asked")
 
@@ -273,7 +273,7 @@ def _node_port(node: Node, cluster: Cluster) -> Verdict:
     """
     if not (closed := [each for each in closed_ports(cluster) if each.to_host == node.name]):
         return _unless_failed(node, port_proofs(cluster), "no NodePort was reached on this node")
-    others = open_on(closed[0].to, (each for asked in cluster.asked.values() for each in asked.further.ports))
+    others = open_on(closed[0].to, (each for results in cluster.asked.values() for each in results.further.ports))
     evidence = (f"that port answers on {briefly(others)}", *map(unreached, closed[1:]))
     return Found("warning", unreached(closed[0]), evidence)
 

@@ -1,4 +1,4 @@
-"""The table of functions: whether each one works, fails or was not tested, and why. Pure."""
+"""The table of health tests: whether each one works, fails or was not tested, and why. Pure."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from ...model import Cluster, Finding
 from ..common.enumerations import briefly
-from ..common.health_tests import FUNCTIONS, Proof, State, broken_by, shown_by
+from ..common.health_tests import HEALTH_TESTS, Proof, State, broken_by, shown_by
 from ..views.leases import heartbeats
 from ..workloads.answers import ASKED, answers_of
 from .large_packets import LARGE, size_proofs
@@ -32,13 +32,13 @@ _NO_POD = {
 
 @dataclass(frozen=True)
 class Row:
-    """One function of the cluster."""
+    """One health test."""
 
     function: str
     title: str
     state: State
     why: str
-    # The nodes on which the function fails, or else those on which it works.
+    # The nodes on which the health test fails, or else those on which it works.
     hosts: tuple[str, ...] = ()
     # The nodes on which a test has failed that a network policy may forbid.
     excused: tuple[str, ...] = ()
@@ -47,26 +47,26 @@ class Row:
 
     @property
     def gaps(self) -> str:
-        """Say on which nodes the function is not proven, or return ""."""
+        """Say on which nodes the health test is not proven, or return ""."""
         some = ((self.excused, "a network policy may forbid the test"), (self.unproven, "the test has no result"))
         return "; ".join(f"on {briefly(hosts)}, where {why}" for hosts, why in some if hosts)
 
 
 def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
-    """Return a row for each function. A function that fails on one node fails."""
+    """Return a row for each health test. A health test that fails on one node fails."""
     # Applications run while nothing is cleaned up, so these findings are warnings. No canary tests namespaces: it would
     # stay Terminating.
     undeleted = (Proof("cleanup", "", "fails", each.summary) for each in findings if "cleanup" in broken_by(each))
     known = (*proofs(cluster, findings), *undeleted)
-    of = {name: [each for each in known if each.function == name] for name in FUNCTIONS}
+    of = {name: [each for each in known if each.function == name] for name in HEALTH_TESTS}
     return tuple(_with_gaps(_row(name, some, cluster), some) for name, some in of.items())
 
 
 def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
-    """Return what the tests and the critical findings say of each function on each node."""
-    tested = [*_writes(cluster), *_of_canaries(cluster), *_of_questions(cluster), *_of_endpoints(cluster)]
+    """Return what the tests and the critical findings say of each health test on each node."""
+    tested = [*_writes(cluster), *_of_canaries(cluster), *_of_requests(cluster), *_of_endpoints(cluster)]
     tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster)]
-    # A finding only says that a function may be broken. If pods have asked, their answers decide.
+    # A finding only says that a health test may be broken. If pods have asked, their answers decide.
     decided = {each.function for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
     for finding in findings:
         if finding.severity != "critical":
@@ -105,13 +105,13 @@ def _of_canaries(cluster: Cluster) -> Iterator[Proof]:
             yield Proof("cleanup", host, "not_tested", canary.garbage or canary.untried)
 
 
-def _of_questions(cluster: Cluster) -> Iterator[Proof]:
+def _of_requests(cluster: Cluster) -> Iterator[Proof]:
     due = [name for name in ASKED if name not in lacking(cluster, cluster.services)]
-    for host, asked in cluster.asked.items():
+    for host, results in cluster.asked.items():
         yield from (each.proof for each in answers_of(cluster, host))
-        if asked.untried:
-            yield from (Proof(name, host, "not_tested", f"{host}: {asked.untried}") for name in due)
-        if asked.log == "ok":
+        if results.untried:
+            yield from (Proof(name, host, "not_tested", f"{host}: {results.untried}") for name in due)
+        if results.log == "ok":
             yield Proof("logs", host, "works", "the API server read a log")
 
 
@@ -129,21 +129,21 @@ def _row(name: str, known: list[Proof], cluster: Cluster) -> Row:
             hosts = tuple(dict.fromkeys(each.host for each in some if each.host))
             is_named = not hosts or name == "cleanup" or (state == "fails" and len(hosts) == 1)
             why = some[0].why if is_named else f"{some[0].why} ({briefly(hosts)})"
-            return Row(name, FUNCTIONS[name], some[0].state, why, hosts)
-    return Row(name, FUNCTIONS[name], "not_tested", known[0].why if known else _why_not(name, cluster))
+            return Row(name, HEALTH_TESTS[name], some[0].state, why, hosts)
+    return Row(name, HEALTH_TESTS[name], "not_tested", known[0].why if known else _why_not(name, cluster))
 
 
 def _with_gaps(row: Row, known: list[Proof]) -> Row:
     """Add the nodes without a result. An answer for a new pod stands in for the running ones, but not the reverse."""
     decided = {each.host for each in known if each.state == "fails" or (each.state, each.part) == ("works", "new")}
     untested = [each for each in known if each.state == "not_tested" and each.host not in ("", *decided)]
-    excused = dict.fromkeys(each.host for each in untested if each.is_excused)
-    unproven = dict.fromkeys(each.host for each in untested if each.host not in excused)
-    return replace(row, excused=tuple(excused), unproven=tuple(unproven))
+    maybe_forbidden = dict.fromkeys(each.host for each in untested if each.may_be_forbidden)
+    unproven = dict.fromkeys(each.host for each in untested if each.host not in maybe_forbidden)
+    return replace(row, excused=tuple(maybe_forbidden), unproven=tuple(unproven))
 
 
 def _why_not(name: str, cluster: Cluster) -> str:
-    """Say why nothing is known about a function."""
+    """Say why nothing is known about a health test."""
     if name == "write":
         return "no lease was seen to be renewed"
     if name == "cleanup" and cluster.pod_canaries:

@@ -6,51 +6,51 @@ import json
 from collections.abc import Sequence
 from dataclasses import replace
 
-from ..health_tests.questions import CANARY
+from ..health_tests.pod_requests import CANARY
 from . import objects, tables
 from .applications import Applications
-from .asking import EXAMINED, Api, Question, Unread
+from .asking import EXAMINED, Api, Query, Unread
 from .examining import counted, examined, is_ready, pod_facts
 from .owners import other_workloads, unexplained
 from .services import services_beside
 from .tables import BUILT_IN, OVERVIEW, Row
 
-__all__ = ["Api", "Question", "gather"]
+__all__ = ["Api", "Query", "gather"]
 
 _ATTACHMENTS = "/apis/storage.k8s.io/v1/volumeattachments"
 
 
-def gather(api: Api, question: Question) -> Applications:
+def gather(api: Api, query: Query) -> Applications:
     """Return the facts that the API has about the applications, or why they are unknown."""
     try:
-        return _gathered(api, question)
+        return _gathered(api, query)
     except Unread as error:
         return Applications(unread=str(error))
     except (ValueError, LookupError, TypeError) as error:
         return Applications(unread=f"a list was not understood: {type(error).__name__}: {error}")
 
 
-def _gathered(api: Api, question: Question) -> Applications:
-    listed = api.rows([*OVERVIEW, *(("Pod", path) for path in tables.on_nodes(question.silent))])
+def _gathered(api: Api, query: Query) -> Applications:
+    listed = api.rows([*OVERVIEW, *(("Pod", path) for path in tables.on_nodes(query.silent))])
     *of_kinds, sets, unlabelled, stopped, of_revisions, of_hashes = listed[: len(OVERVIEW)]
     built_in = [row for rows in of_kinds for row in rows if _is_application(row)]
-    stranded = (pod for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in question.silent)
-    crashed = _on_probation(api, question)
-    question = replace(question, restarted={pod.full_name: question.restarted[pod.full_name] for pod in crashed})
+    stranded = (pod for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in query.silent)
+    crashed = _on_probation(api, query)
+    query = replace(query, restarted={pod.full_name: query.restarted[pod.full_name] for pod in crashed})
     doubted = {pod.workload for pod in (*stranded, *crashed)}
 
     loose = _loose_pods(api, built_in, [*unlabelled, *stopped], [*of_revisions, *of_hashes])
-    others = other_workloads(api, loose, sets, question)
-    doubted |= {row.object for row in others if not all(is_ready(pod, question) for pod in row.members)}
+    others = other_workloads(api, loose, sets, query)
+    doubted |= {row.object for row in others if not all(is_ready(pod, query) for pod in row.members)}
     # The operator may also name a single pod of a controller.
-    single = (pod for pod in loose if pod.owner is not None and pod.name in (question.names or ()))
-    rows = [*_identified(api, built_in, doubted, question), *others, *(replace(p, members=(p,)) for p in single)]
+    single = (pod for pod in loose if pod.owner is not None and pod.name in (query.names or ()))
+    rows = [*_identified(api, built_in, doubted, query), *others, *(replace(p, members=(p,)) for p in single)]
 
     short = [row for row in rows if row.ready < row.wanted or (row.wanted and row.object in doubted)]
-    short.sort(key=lambda row: (row.name not in (question.names or ()), row.ready > 0, row.object))
-    detailed = examined(api, [*_first(short, has_ended=False), *_first(short, has_ended=True)], question)
+    short.sort(key=lambda row: (row.name not in (query.names or ()), row.ready > 0, row.object))
+    detailed = examined(api, [*_first(short, has_ended=False), *_first(short, has_ended=True)], query)
     workloads = [detailed.get(row.object) or counted(row) for row in rows]
-    kept = (w for w in workloads if not w.runs or question.names is None or w.name.partition("/")[2] in question.names)
+    kept = (w for w in workloads if not w.runs or query.names is None or w.name.partition("/")[2] in query.names)
     images = {container.image for workload in workloads for pod in workload.pods for container in pod.containers}
     running = (row for row in built_in if row.wanted and row.ready >= row.wanted)
     found = Applications(
@@ -58,7 +58,7 @@ def _gathered(api: Api, question: Question) -> Applications:
         workloads=tuple(kept),
         images_that_run=tuple(sorted(images & {image for row in running for image in row.images})),
     )
-    return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, question)))
+    return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, query)))
 
 
 def _first(rows: Sequence[Row], *, has_ended: bool) -> list[Row]:
@@ -70,12 +70,12 @@ def _first(rows: Sequence[Row], *, has_ended: bool) -> list[Row]:
     return [row for row in rows if is_over(row) == has_ended][:EXAMINED]
 
 
-def _on_probation(api: Api, question: Question) -> list[Row]:
+def _on_probation(api: Api, query: Query) -> list[Row]:
     """Return the pods that may be in a crash loop, although they are ready: without a probe, each start is that."""
-    listed = api.rows([("Pod", tables.of_pod(name)) for name in list(question.restarted)[:EXAMINED]])
+    listed = api.rows([("Pod", tables.of_pod(name)) for name in list(query.restarted)[:EXAMINED]])
     ready = [pod for rows in listed for pod in rows if pod.ready and _is_application(pod)]
     wholes = api.wholes(map(tables.path_of, ready))
-    read = ((row, pod_facts(row, whole, question)) for row in ready for whole in wholes.get(tables.path_of(row), ()))
+    read = ((row, pod_facts(row, whole, query)) for row in ready for whole in wholes.get(tables.path_of(row), ()))
     return [row for row, pod in read if any(container.is_on_probation for container in pod.containers)]
 
 
@@ -106,13 +106,13 @@ def _loose_pods(api: Api, built_in: Sequence[Row], known: Sequence[Row], labelle
     return [pod for pod in pods.values() if _is_application(pod) and is_loose(pod)]
 
 
-def _identified(api: Api, built_in: Sequence[Row], doubted: set[str], question: Question) -> list[Row]:
+def _identified(api: Api, built_in: Sequence[Row], doubted: set[str], query: Query) -> list[Row]:
     """Return the rows with metadata of the built-in workloads that may not run, and of the wanted ones."""
-    asked = {*(question.names or ()), *(name.rpartition("/")[2] for name in doubted)}
+    asked = {*(query.names or ()), *(name.rpartition("/")[2] for name in doubted)}
     wanted = []
     for kind in BUILT_IN:
         names = {row.name for row in built_in if row.kind == kind and (row.ready < row.wanted or row.name in asked)}
-        wanted += [(kind, path) for path in tables.named(kind, None if question.names is None else names)]
+        wanted += [(kind, path) for path in tables.named(kind, None if query.names is None else names)]
     return [row for found in api.rows(wanted) for row in found if _is_application(row)]
 
 

@@ -9,7 +9,7 @@ from typing import Any
 
 from ..lists import why_unread
 from .applications import Service, Workload
-from .asking import Api, Question
+from .asking import Api, Query
 from .examining import is_ready
 from .tables import Row
 
@@ -21,7 +21,7 @@ _ROLES = ("primary", "master", "leader", "active", "replica", "standby", "second
 _NODE_PORT = re.compile(r":(\d+)/")
 
 
-def services_beside(api: Api, workloads: Sequence[Workload], question: Question) -> tuple[Service, ...]:
+def services_beside(api: Api, workloads: Sequence[Workload], query: Query) -> tuple[Service, ...]:
     """Return the Services in the namespaces of the workloads that do not run. An unread namespace has none."""
     down: dict[str, list[Workload]] = {}
     for workload in workloads:
@@ -39,7 +39,7 @@ def services_beside(api: Api, workloads: Sequence[Workload], question: Question)
     paths = {space: _path(space, "pods") for space, rows in tables.items() if rows}
     pods = api.readable_rows([("Pod", path) for path in paths.values()])
     return tuple(
-        _service(space, row, pods[path], down[space], question)
+        _service(space, row, pods[path], down[space], query)
         for space, path in paths.items()
         if path in pods
         for row in tables[space]
@@ -51,7 +51,7 @@ def _path(space: str, resource: str) -> str:
 
 
 def _service(
-    space: str, row: Mapping[str, Any], pods: Sequence[Row], down: Sequence[Workload], question: Question
+    space: str, row: Mapping[str, Any], pods: Sequence[Row], down: Sequence[Workload], query: Query
 ) -> Service:
     """Return the facts of a row with the cells name, type, cluster IP, external IPs, ports, age and selector."""
     name, __, cluster_ip, external, ports, __, selected = row["cells"]
@@ -66,7 +66,7 @@ def _service(
         addresses=tuple(address for address in addresses if re.fullmatch(r"[0-9a-f]*[.:][0-9a-f.:]+", address)),
         node_ports=tuple(map(int, _NODE_PORT.findall(ports))),
         is_headless=cluster_ip == "None",
-        has_ready_pod=any(is_ready(pod, question) for pod in matching) if selector else None,
+        has_ready_pod=any(is_ready(pod, query) for pod in matching) if selector else None,
         workloads=tuple(workload.object for workload in serving),
     )
 

@@ -16,12 +16,12 @@ from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from markupsafe import Markup
 
 from ..._diagnose.applications.census import Census, census
-from ..._diagnose.cold.answers import RebootJudgement
+from ..._diagnose.cold.answers import RebootDiagnosis
 from ..._diagnose.common.log_lines import tidy
 from ..._diagnose.health_tests.table import Row, table
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
-from ...model import Cluster, Finding, Judgement
+from ...model import Cluster, Finding, Diagnosis
 from ..consequences import walk
 from ..entries import PLAN, PROBLEMS, Entry, Section, Writer
 from ..no_cause import NoCause
@@ -108,7 +108,7 @@ class Page:
 
 
 def page_of(
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     cluster: Cluster,
     *,
     run_id: str,
@@ -118,27 +118,27 @@ def page_of(
     inside: Collection[str] = (),
     again: Collection[str] = rerun.DEFAULT,
     logs: str = "",
-    observed: tuple[Judgement, Cluster] | None = None,
+    observed: tuple[Diagnosis, Cluster] | None = None,
     no_cause: NoCause | None = None,
 ) -> Page:
     """Collect everything that the report shows.
 
     `done` holds the step reports at the end of a run, and is None before it. `observed` is the real state if
-    `judgement` and `cluster` are a prediction. For the other arguments, see report_text.as_text.
+    `diagnosis` and `cluster` are a prediction. For the other arguments, see report_text.as_text.
     """
-    numbering = Numbering(judgement.findings, observed[0].findings if observed else None)
-    first = opening(judgement, cluster, numbering, done=done, observed=observed, is_check=is_check)
+    numbering = Numbering(diagnosis.findings, observed[0].findings if observed else None)
+    first = opening(diagnosis, cluster, numbering, done=done, observed=observed, is_check=is_check)
     writer = Writer(cluster, numbering, again)
-    refused = writer.refused(judgement.refusals)
-    plan = writer.plan(PLAN, judgement.steps if done is None else not_attempted(judgement, done), inside)
+    refused = writer.refused(diagnosis.refusals)
+    plan = writer.plan(PLAN, diagnosis.steps if done is None else not_attempted(diagnosis, done), inside)
     repairs = None if done is None else Section(repairs_title(done), [*writer.done(done), *writer.backups(done)])
-    forecast = [*writer.forecast(judgement.forecast), writer.would_be_left(judgement)] if judgement.forecast else []
-    observed = observed or (judgement, cluster)
+    forecast = [*writer.forecast(diagnosis.forecast), writer.would_be_left(diagnosis)] if diagnosis.forecast else []
+    observed = observed or (diagnosis, cluster)
     rows = certificates(observed[1])
     kinds = {finding.repair for finding in observed[0].findings if rerun.playbook_for(finding.repair)}
-    words = verdict(judgement, cluster).removeprefix("Verdict: ")
+    words = verdict(diagnosis, cluster).removeprefix("Verdict: ")
     steps = next_steps(
-        judgement, cluster, done or (), inside, again, is_after_run=done is not None, numbering=numbering
+        diagnosis, cluster, done or (), inside, again, is_after_run=done is not None, numbering=numbering
     )
     work = to_do(steps, chores(done or (), writer.names), (refused, repairs))
     return Page(
@@ -152,13 +152,13 @@ def page_of(
         facts=glance(*observed, writer.names),
         functions=table(observed[1], observed[0].findings),
         cluster=overview(*observed, writer.names),
-        problems=writer.problems(PROBLEMS, numbering.present, judgement.refusals),
+        problems=writer.problems(PROBLEMS, numbering.present, diagnosis.refusals),
         connections=connections(observed[1]),
         changes=change_timelines(what_changed(*observed), writer.names),
         forecast=[each for each in forecast if each],
-        unknown=writer.could_not_tell(judgement),
+        unknown=writer.could_not_tell(diagnosis),
         plan=plan,
-        undecided=writer.undecided(judgement.undecided),
+        undecided=writer.undecided(diagnosis.undecided),
         refused=refused,
         done=repairs,
         causes=_causes(observed[0].findings, writer),
@@ -170,8 +170,8 @@ def page_of(
         logs=logs,
         workloads=census(*observed),
         no_cause=no_cause,
-        accepted=writer.accepted(judgement),
-        reboot=as_rows(judgement.outlook, writer.names) if isinstance(judgement, RebootJudgement) else (),
+        accepted=writer.accepted(diagnosis),
+        reboot=as_rows(diagnosis.outlook, writer.names) if isinstance(diagnosis, RebootDiagnosis) else (),
     )
 
 

@@ -74,7 +74,7 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
         failures = filter(None, (failure_of(cluster, node, name) for name in broken(cluster, node)))
         remedy = next((each.program.advice for each in failures if each.program), remedy)
         return Advice(remedy or _LOG, _log(node, "kubelet"), bool(remedy))
-    if followed := _for_complaint(finding, cluster):
+    if followed := _for_error(finding, cluster):
         return followed
     return usual if usual.command else _with_log(finding, usual, node, cluster)
 
@@ -144,22 +144,22 @@ def _usual(finding: Finding, node: Node, cluster: Cluster) -> Advice:
     return READ_LOG if finding.code.partition(".")[0] in _COMPONENTS else _READ_JOURNAL
 
 
-def _for_complaint(finding: Finding, cluster: Cluster) -> Advice | None:
+def _for_error(finding: Finding, cluster: Cluster) -> Advice | None:
     """Return the advice for an error that a running program repeats, unless a line of its configuration is at fault."""
     if (found := advice_on(finding, cluster)) is None:
         return None
-    complaint, text = found
-    node = cluster.node(complaint.host)
-    if complaint.pod:
-        space, pod = complaint.pod.split("/")
-        command = shlex.join(("kubectl", "-n", space, "logs", pod, "-c", complaint.container, "--tail", "40"))
-    elif (failure := failure_of(cluster, node, complaint.component)) and failure.is_own:
+    logged_error, text = found
+    node = cluster.node(logged_error.host)
+    if logged_error.pod:
+        space, pod = logged_error.pod.split("/")
+        command = shlex.join(("kubectl", "-n", space, "logs", pod, "-c", logged_error.container, "--tail", "40"))
+    elif (failure := failure_of(cluster, node, logged_error.component)) and failure.is_own:
         return None
     else:
-        command = _log(node, complaint.component)
-        if complaint.host != finding.host:
-            text += f" (its log is on {complaint.host})"
-    return Advice(text, command, is_exact=not complaint.may_pass)
+        command = _log(node, logged_error.component)
+        if logged_error.host != finding.host:
+            text += f" (its log is on {logged_error.host})"
+    return Advice(text, command, is_exact=not logged_error.may_pass)
 
 
 def _for_addon(finding: Finding, node: Node, cluster: Cluster) -> Advice | None:

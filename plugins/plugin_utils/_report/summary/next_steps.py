@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from ..._diagnose.cold.answers import RebootJudgement
+from ..._diagnose.cold.answers import RebootDiagnosis
 from ..._diagnose.common.advice import Advice
 from ..._diagnose.common.grouping import grouped
 from ..._diagnose.common.log_lines import tidy
@@ -19,8 +19,8 @@ from ..._diagnose.views.backups import last_backup
 from ..._repair.binding import to_give
 from ..._repair.step_report import StepReport
 from ..._run import rerun
-from ..._run.settling import expected
-from ...model import Cluster, Finding, Judgement, Refusal, Step
+from ..._run.recovery_wait import expected
+from ...model import Cluster, Finding, Diagnosis, Refusal, Step
 from ..choices import listed
 from ..consequences import with_consequences
 from ..node_ranges import NodeNames
@@ -58,7 +58,7 @@ Stopped = dict[tuple[str, str], Refusal]  # by code and host
 class _Case(NamedTuple):
     """What the wording of a step depends on."""
 
-    judgement: Judgement
+    diagnosis: Diagnosis
     cluster: Cluster
     stopped: Stopped
     numbering: Numbering
@@ -66,13 +66,13 @@ class _Case(NamedTuple):
 
     def section(self, no: Refusal) -> str:
         """Return the heading, in quotation marks, under which the report says why this repair was not made."""
-        if no in self.judgement.refusals:
+        if no in self.diagnosis.refusals:
             return f'"{REFUSED}"'
-        return f'"{UNDECIDED if no in self.judgement.undecided else REPAIRS}"'
+        return f'"{UNDECIDED if no in self.diagnosis.undecided else REPAIRS}"'
 
 
 def next_steps(
-    judgement: Judgement,
+    diagnosis: Diagnosis,
     cluster: Cluster,
     done: Collection[StepReport] = (),
     inside: Collection[str] = (),
@@ -96,9 +96,9 @@ def next_steps(
         text = f"Change nothing while another run is repairing this cluster. {killed} When it has ended, run:"
         return [NextStep(text, tuple(again), task="Wait until the other run has ended")]
     names = NodeNames(node.name for node in (*cluster.hosts, *cluster.unseen))
-    planned = not_attempted(judgement, done)
+    planned = not_attempted(diagnosis, done)
     found = []
-    left = {(each.code, each.host) for each in judgement.findings}
+    left = {(each.code, each.host) for each in diagnosis.findings}
     # The same command would do the same again, unless the problem of some step is gone.
     is_in_vain = (is_after_run or bool(done)) and all(
         each.state != "would" and any((code, each.host) in left for code in each.codes) for each in done
@@ -111,19 +111,19 @@ def next_steps(
         hosts = names.short(list(dict.fromkeys(step.host for step in planned)))
         words = tuple(word for word in again if not word.startswith(("-l ", "-l=")))
         found.append(NextStep(f"Repair {hosts}, too, which --limit has excluded:", words, task=f"Repair {hosts}"))
-    stopped = _stopped(judgement, done)
-    case = _Case(judgement, cluster, stopped, numbering or Numbering(judgement.findings), again)
+    stopped = _stopped(diagnosis, done)
+    case = _Case(diagnosis, cluster, stopped, numbering or Numbering(diagnosis.findings), again)
     covered = {(code, step.host) for step in planned for code in step.codes}
-    covered |= {(code, step.host) for step in skipped(judgement, done) for code in step.codes} - stopped.keys()
+    covered |= {(code, step.host) for step in skipped(diagnosis, done) for code in step.codes} - stopped.keys()
     # A run plans again after each step, which a prediction does only once.
     covered |= {(code, each.host) for each in done if each.state == "would" for code in each.codes} - stopped.keys()
     if planned:  # these refused repairs may become possible after the planned ones
-        covered |= {(c, r.host) for r in (*judgement.refusals, *judgement.undecided) if r.later for c in r.codes}
+        covered |= {(c, r.host) for r in (*diagnosis.refusals, *diagnosis.undecided) if r.later for c in r.codes}
     if restore := _from_backup(stopped, cluster, again):
         covered |= {key for key, no in stopped.items() if no.kind == "node_rebuild" and _lacks_backup(no, cluster)}
     # A master that does not answer may have newer data than the backup, so reaching that master comes first.
     found += restore if all(node.reachable or node.is_bare for node in cluster.masters) else []
-    groups = _root_causes(judgement, cluster, covered, stopped)
+    groups = _root_causes(diagnosis, cluster, covered, stopped)
     for same in groups:
         hosts = names.short(list(dict.fromkeys(tree[0].host for tree in same)))
         first = _for_problem(same[0], hosts, case)
@@ -132,24 +132,24 @@ def next_steps(
         found += _last_resort(same, case)
     found += restore
     told = covered | {(each.code, each.host) for same in groups for tree in same for each in tree}
-    refusals = set(judgement.refusals)
+    refusals = set(diagnosis.refusals)
     others = {no.kind: no for key, no in stopped.items() if key not in told and (key in left or no in refusals)}
     found += [_for_refusal(no, case) for no in others.values()]
     if missed and is_in_vain:
         # A failure comes first. Otherwise, these steps are what is most likely to help.
         found.insert(len(found) if any(each.undone for each in done) else 0, _for_missed(missed, names, case))
-    if not judgement.critical:
-        found += _for_unknown(judgement, cluster, names, again)
-    if not found and skipped(judgement, done):
+    if not diagnosis.critical:
+        found += _for_unknown(diagnosis, cluster, names, again)
+    if not found and skipped(diagnosis, done):
         failed = (each for each in done if each.undone and is_in_vain)
         text = next((f"{_outcome(s)} Remove the cause of that, then run:" for s in failed), f"{_REPAIR}:")
         found.append(NextStep(text, tuple(again), task="Run the repairs that were skipped"))
-    return list(dict.fromkeys((*_for_quorum(judgement, again), *found)))
+    return list(dict.fromkeys((*_for_quorum(diagnosis, again), *found)))
 
 
-def _for_quorum(judgement: Judgement, again: Collection[str]) -> Iterator[NextStep]:
+def _for_quorum(diagnosis: Diagnosis, again: Collection[str]) -> Iterator[NextStep]:
     """Yield the next step if a planned reboot may cost etcd its quorum, which needs no finding."""
-    quorum = judgement.outlook.quorum if isinstance(judgement, RebootJudgement) else None
+    quorum = diagnosis.outlook.quorum if isinstance(diagnosis, RebootDiagnosis) else None
     if quorum is not None and quorum.state in ("would_be_lost", "could_not_tell"):
         text = "Reboot one etcd member at a time, and only while all others work. To see whether they do, run:"
         yield NextStep(text, rerun.another(again, "diagnose"), task="Make sure that etcd keeps its quorum")
@@ -195,11 +195,11 @@ def _with_outcome(
     return step._replace(text=f"{_outcome(last)} {step.text}", decides=0)
 
 
-def _stopped(judgement: Judgement, done: Collection[StepReport]) -> Stopped:
+def _stopped(diagnosis: Diagnosis, done: Collection[StepReport]) -> Stopped:
     """Map (code, host) to the reason why its repair was refused, is undecided or has failed."""
     undone = [Refusal(s.kind, s.host, s.codes, s.why, s.consent) for s in done if s.undone]
     return {
-        (code, each.host): each for each in (*judgement.undecided, *undone, *judgement.refusals) for code in each.codes
+        (code, each.host): each for each in (*diagnosis.undecided, *undone, *diagnosis.refusals) for code in each.codes
     }
 
 
@@ -227,14 +227,14 @@ def _lacks_backup(no: Refusal, cluster: Cluster) -> bool:
 
 
 def _root_causes(
-    judgement: Judgement, cluster: Cluster, covered: Collection[tuple[str, str]], stopped: Stopped
+    diagnosis: Diagnosis, cluster: Cluster, covered: Collection[tuple[str, str]], stopped: Stopped
 ) -> list[list[tuple[Finding, ...]]]:
     """Return the root causes that need the operator, each with its consequences, grouped by code and fault.
 
     Critical groups come first, and among them those that a consent would repair. Before all of these comes a volume
     that is not on its disk: the consent to start its pod anyway is the last resort.
     """
-    trees = [(root, *more) for root, more in with_consequences(expected(judgement.findings, cluster))]
+    trees = [(root, *more) for root, more in with_consequences(expected(diagnosis.findings, cluster))]
     groups: dict[tuple[bool, bool, str, str, str], list[tuple[Finding, ...]]] = {}
     for tree in trees:
         consent = to_give(no) if (no := _asking(tree, stopped)) else ""
@@ -304,7 +304,7 @@ def _for_refusal(no: Refusal, case: _Case) -> NextStep:
     what = case.numbering.name(no.codes, no.host)
     if no.consent:
         return _for_consent(no.codes, no.host, no, case)
-    for finding in case.judgement.findings:
+    for finding in case.diagnosis.findings:
         if finding.host == no.host and finding.code in no.codes:
             return _by_hand(finding, advice_for(finding, case.cluster), no, case)
     text = f"Solve {what} by hand: {case.section(no)} says why it was not repaired. Then run:"
@@ -319,15 +319,15 @@ def _for_consent(codes: Collection[str], host: str, no: Refusal, case: _Case) ->
         f"The repair of {what} needs your decision."
         f" Read the choices under {case.section(no)}. For choice {first.letter}, run:"
     )
-    number = case.numbering.of_root(codes, host) if no in case.judgement.refusals else 0
+    number = case.numbering.of_root(codes, host) if no in case.diagnosis.refusals else 0
     return NextStep(text, first.command, frozenset((no.kind,)), decides=number, task=f"Choose what to do about {what}")
 
 
 def _for_unknown(
-    judgement: Judgement, cluster: Cluster, names: NodeNames, again: Collection[str]
+    diagnosis: Diagnosis, cluster: Cluster, names: NodeNames, again: Collection[str]
 ) -> Iterator[NextStep]:
     """Yield a next step for each reason why a vital check had no result."""
-    for same in grouped((each.lacks, each) for each in judgement.unproven).values():
+    for same in grouped((each.lacks, each) for each in diagnosis.unproven).values():
         hosts = names.short(list(dict.fromkeys(host for each in same for host in each.on or (each.host,))))
         task = "Prove that the cluster is healthy"
         if lacks := same[0].lacks:

@@ -6,7 +6,7 @@ import json
 import shutil
 
 import pytest
-from builders.probe_functions import probe_section, second_look, tool
+from builders.probe_functions import probe_section, follow_up_script, tool
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.failure_rules import search
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import pod_runs
@@ -36,7 +36,7 @@ def node(request, tmp_path):
         (tmp_path / "bin/awk").symlink_to(shutil.which(request.param) or shutil.which("awk"))
         given = f"KUBELET_ROOT={tmp_path}/kubelet KR_RUNTIME=containerd KR_SOCKET=/s KR_SET_UIDS=u-1 KR_SET_PUBLIC=sql"
         given += " KR_SET_PODS=erp_pg-1 KR_SET_SERVICES='erp/sql erp/postgres other/mq'"
-        return probe_section(["dash"], f"{second_look(tmp_path)}{given}\nkr_section_{section}", tools, root=tmp_path)
+        return probe_section(["dash"], f"{follow_up_script(tmp_path)}{given}\nkr_section_{section}", tools, root=tmp_path)
 
     return run
 

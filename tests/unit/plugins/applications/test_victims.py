@@ -22,8 +22,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiser
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import save
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.settling import stuck_on
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.recovery_wait import stuck_on
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 WEEK = 7 * DAY
@@ -84,16 +84,16 @@ def erp(front):
 
 
 def causes(cluster):
-    findings = (finding for finding in judged(cluster).findings if finding.code.startswith("workload."))
+    findings = (finding for finding in diagnosed(cluster).findings if finding.code.startswith("workload."))
     return {finding.object: finding.cause_object for finding in findings}
 
 
 def finding_about(cluster, name):
-    return next(finding for finding in judged(cluster).findings if finding.object == name)
+    return next(finding for finding in diagnosed(cluster).findings if finding.object == name)
 
 
 def screen(cluster):
-    return " ".join(as_text(judged(cluster), cluster, show="diagnosis", columns=500).split())
+    return " ".join(as_text(diagnosed(cluster), cluster, show="diagnosis", columns=500).split())
 
 
 def test_the_database_is_problem_1_with_its_victim_below_it_and_the_cache_is_problem_2(tmp_path):
@@ -111,7 +111,7 @@ def test_the_database_is_problem_1_with_its_victim_below_it_and_the_cache_is_pro
     assert "No cause was found" not in text
     assert "logs front-0" not in text
 
-    report = json.loads(Path(save(tmp_path, judged(cluster), cluster, would=0, done=(), run_id="r")).read_text())
+    report = json.loads(Path(save(tmp_path, diagnosed(cluster), cluster, would=0, done=(), run_id="r")).read_text())
     found = [(f["object"], f["cause"], f["cause_object"]) for f in report["findings"] if f["object"]]
     assert found == [(PG, "", ""), ("statefulset/erp/cache", "", ""), (FRONT, "workload.down@m1", PG)]
     rows = {row["name"]: row for row in report["workloads"]["not_ready"]}
@@ -229,7 +229,7 @@ def test_a_chain_is_listed_from_its_root_and_ends_at_the_finding_that_explains_t
     cluster = site.read()
     assert list(causes(cluster).items()) == [(PG, ""), (FRONT, PG), ("deployment/erp/a-gate", FRONT)]
     stuck = Finding("kubelet.volume_stuck", "w1", "critical", "", explains=("erp/pg-0",))
-    roots = (finding.following(None) for finding in judged(cluster).findings)
+    roots = (finding.following(None) for finding in diagnosed(cluster).findings)
     linked = with_workload_causes((*roots, stuck), cluster)
     assert stuck_on(linked) == dict.fromkeys((PG, FRONT, "deployment/erp/a-gate", "w1"), stuck.id)
 
@@ -269,7 +269,7 @@ def test_the_database_of_a_required_workload_is_a_finding_and_its_log_is_read():
         "workload.needed_down",
         "critical",
     )
-    assert [pod.name for pod in unread_pods(cluster, judged(cluster).findings)] == ["erp/pg-0"]
+    assert [pod.name for pod in unread_pods(cluster, diagnosed(cluster).findings)] == ["erp/pg-0"]
 
 
 @pytest.mark.parametrize(
@@ -312,7 +312,7 @@ def test_a_webhook_and_what_it_blocks_stand_below_its_crashing_backend(has_pod):
     )
     for master in cluster.masters:
         cluster = changed(cluster, master.name, "rbac", webhooks=(webhook,))
-    roots = [finding for finding in judged(site.read(cluster)).critical if not finding.cause]
+    roots = [finding for finding in diagnosed(site.read(cluster)).critical if not finding.cause]
     assert [root.object or root.code for root in roots] == [
         "deployment/policy/engine" if has_pod else "apiserver.webhook_unavailable"
     ]
@@ -324,7 +324,7 @@ def test_workloads_without_an_error_or_without_their_images_are_one_problem_each
         site.workload("Deployment", f"a/slow{number}", unready())
         pulling = waiting("ImagePullBackOff", HOUR - 20, f"Back-off pulling image {number}", starts=[WEEK])
         site.workload("Deployment", f"a/pull{number}", pulling)
-    assert len({finding.fault for finding in judged(site.read()).critical}) == 2
+    assert len({finding.fault for finding in diagnosed(site.read()).critical}) == 2
 
 
 def test_many_victims_are_counted_as_workloads():
@@ -360,7 +360,7 @@ def test_a_victim_has_not_waited_for_longer_than_its_database_has_been_down():
         site.workload("Deployment", "erp/front", front).workload("StatefulSet", "erp/pg", crashes(EMPTY_PID)).read()
     )
     assert "since the boot of w1" in finding_about(cluster, FRONT).summary
-    assert len({row.since for row in census(judged(cluster), cluster).not_ready}) == 1
+    assert len({row.since for row in census(diagnosed(cluster), cluster).not_ready}) == 1
 
 
 PROVISIONED = "/opt/local-path-provisioner/pvc-0a1b2c3d-0000-4000-8000-0123456789ab_erp_data"

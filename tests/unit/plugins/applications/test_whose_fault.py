@@ -30,7 +30,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, StartError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding, Node
 
 WEEK = 7 * DAY
@@ -44,13 +44,13 @@ def rebooted(ago=HOUR, off_for=60, node="w1"):
 
 
 def findings(cluster):
-    return [finding for finding in judged(cluster).findings if finding.code.startswith("workload.")]
+    return [finding for finding in diagnosed(cluster).findings if finding.code.startswith("workload.")]
 
 
 def faults(cluster):
     """Whose fault each failure is. One whose cause is unknown, and that is no finding either, is only "listed"."""
     found = {finding.about for finding in findings(cluster)}
-    rows = census(judged(cluster), cluster).not_ready
+    rows = census(diagnosed(cluster), cluster).not_ready
     return {row.name: "listed" if row.fault == "unknown" and row.name not in found else row.fault for row in rows}
 
 
@@ -60,7 +60,7 @@ def test_a_healthy_cluster_costs_one_round_of_tables_and_counts_what_wants_a_pod
     site.pod("kube-system/etcd-m1", node="m1").pod("shop/job", about={"labels": {"job-name": "job"}}, unready=9)
     site.pod("shop/done", status="Completed", phase="Succeeded", policy="Never", unready=9)
     cluster = site.pod("kube-system/kuberevive-canary-1a", unready=1).read()
-    assert census(judged(cluster), cluster).sentence == "4 of 4 workloads run"
+    assert census(diagnosed(cluster), cluster).sentence == "4 of 4 workloads run"
     assert len(site.asked) == 8
     with_metadata = (path for path in site.asked if "includeObject=None" not in path)
     rows = {cells[0] for path in with_metadata for cells, __ in site.selected(path)}
@@ -76,9 +76,9 @@ def test_a_crash_loop_since_the_boot_is_not_healthy_and_quotes_the_last_error(ki
     assert (finding.code, finding.object, finding.cause) == ("workload.down", f"{kind.lower()}/bank/ledger", "")
     assert finding.summary.endswith("has 0 of 1 ready pods since the boot of w1: FATAL: the ledger is sealed")
     assert "the pod ran until w1 went down, and has not worked since" in finding.evidence[0]
-    (row,) = census(judged(cluster), cluster).not_ready
+    (row,) = census(diagnosed(cluster), cluster).not_ready
     assert (row.fault, row.since.timestamp()) == ("unknown", NOW - ago)
-    assert end(judged(cluster), 0)[0] == "broken"
+    assert end(diagnosed(cluster), 0)[0] == "broken"
 
 
 RAN_UNTIL_THE_BOOT = {
@@ -109,7 +109,7 @@ OWN = {
 def test_a_failure_of_its_own_is_listed_and_leaves_the_cluster_healthy(pod):
     cluster = rebooted().workload("Deployment", "shop/web", pod).read()
     assert faults(cluster) == {"shop/web": "own"}
-    assert end(judged(cluster), 0) == ("healthy", "")
+    assert end(diagnosed(cluster), 0) == ("healthy", "")
 
 
 @pytest.mark.parametrize("boot", [90, HOUR, 5 * WEEK])
@@ -168,7 +168,7 @@ def test_a_bare_pod_that_was_turned_away_counts_but_not_one_that_its_controller_
     cause, finding = findings(cluster)
     assert (cause.code, finding.cause) == ("workload.pod_failed", cause.id)
     assert finding.summary.startswith("Pod billing/ledger does not run since the boot of w1: NodeAffinity: Pod was")
-    assert census(judged(cluster), cluster).sentence == "1 of 2 workloads run"
+    assert census(diagnosed(cluster), cluster).sentence == "1 of 2 workloads run"
 
 
 @pytest.mark.parametrize(
@@ -196,7 +196,7 @@ def lost_worker(ago=100):
 def test_the_status_of_a_dead_nodes_pods_is_no_proof(ago):
     site = Site().workload("StatefulSet", "shop/db", {}).workload("DaemonSet", "shop/agent", {}, {"node": "m1"})
     cluster = site.workload("Deployment", "shop/web", {"node": "m1"}).pod("shop/mailer").read(lost_worker(ago))
-    assert census(judged(cluster), cluster).sentence == "1 of 4 workloads run"
+    assert census(diagnosed(cluster), cluster).sentence == "1 of 4 workloads run"
     assert faults(cluster) == dict.fromkeys(("shop/db", "shop/mailer", "shop/agent"), "cluster")
     assert {finding.object for finding in findings(cluster)} == {"statefulset/shop/db", "pod/shop/mailer"}
     assert all(finding.cause for finding in findings(cluster))
@@ -218,20 +218,20 @@ def test_nothing_is_counted_while_no_controller_manager_updates_the_status():
     cluster = (
         Site().workload("Deployment", "shop/web", {}).read(silenced(quiet_cluster(), "kube-controller-manager", 90))
     )
-    assert "no kube-controller-manager updates their status" in census(judged(cluster), cluster).sentence
+    assert "no kube-controller-manager updates their status" in census(diagnosed(cluster), cluster).sentence
 
 
 def test_an_unread_list_is_not_healthy():
     site = Site().workload("Deployment", "shop/web", {})
     site.failing = "statefulsets"
-    assert end(judged(site.read()), 0)[0] == "not_proven"
+    assert end(diagnosed(site.read()), 0)[0] == "not_proven"
 
 
 @pytest.mark.parametrize(("boot", "state"), [(HOUR, "not_proven"), (WEEK, "healthy")])
 def test_an_unread_pod_only_leaves_a_doubt_after_an_outage(boot, state):
     site = rebooted(boot).workload("Deployment", "shop/web", crashing(crash_loop(600)))
     site.failing = "/pods/web-0"
-    assert end(judged(site.read()), 0)[0] == state
+    assert end(diagnosed(site.read()), 0)[0] == state
 
 
 @pytest.mark.parametrize(
