@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import TypedDict
 
 from .._typed.values import role
-from ..model import Cluster, Finding, Diagnosis, by_key
+from ..model import Cluster, Diagnosis, Finding, by_key
 from .applications.required import URLS, WORKLOADS
 from .common.checklist import CHECKS
 from .common.health_tests import SYMPTOMS, broken_by
@@ -97,7 +97,7 @@ def _why_not_now(finding: Finding) -> str:
 
 
 def set_aside(diagnosis: Diagnosis) -> Diagnosis:
-    """Move the accepted findings out of the diagnosis's findings. What follows from one names it in its evidence."""
+    """Move the accepted findings out of `diagnosis.findings`. What follows from one names it in its evidence."""
     accepted = by_key(finding for finding in diagnosis.findings if finding.accepted)
     if not accepted:
         return diagnosis

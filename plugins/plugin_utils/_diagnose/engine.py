@@ -32,7 +32,7 @@ from .unanswered import explained
 from .views.gone_hosts import joining
 from .views.last_shutdown import is_late, last_shutdown
 
-__all__ = ["at_boot", "causes", "finding_types", "diagnose", "layers_of", "load"]
+__all__ = ["at_boot", "causes", "diagnose", "finding_types", "layers_of", "load"]
 
 
 @dataclass(frozen=True)

@@ -14,7 +14,7 @@ from .boot.differences import Difference, unchanged
 from .common.checklist import AtBoot
 from .common.runbooks import refs_for
 from .edits.components import COMPONENTS, is_running
-from .engine import at_boot, finding_types, diagnose
+from .engine import at_boot, diagnose, finding_types
 from .kubelet.start_needs import lacks
 
 __all__ = ["diagnose_next_boot"]
@@ -68,7 +68,7 @@ def _critical(code: str, node: Node, summary: str, about: str = "") -> Finding:
 
 
 def _unseen(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Finding, ...]:
-    """Return a finding for each difference on a disk that its check has excused, because the component still works."""
+    """Return a finding for each difference on a disk that its check has let pass, because the component still works."""
     found = {finding.id for finding in findings}
     on_disk = (
         _critical(difference.code, node, difference.summary)

@@ -12,7 +12,7 @@ from .._diagnose.common.sizes import counted
 from .._diagnose.site_findings import SiteFinding
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Cluster, Finding, Forecast, Diagnosis, Outcome, Refusal, Step
+from ..model import Cluster, Diagnosis, Finding, Forecast, Outcome, Refusal, Step
 from .alike import NodeMessage, Wording
 from .choices import Listed, listed, without_choice
 from .node_ranges import NodeNames

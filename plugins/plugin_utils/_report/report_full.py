@@ -10,7 +10,7 @@ from .._diagnose.common.grouping import grouped
 from .._diagnose.common.sizes import counted
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..model import Finding, Diagnosis, Outcome, Refusal, Step
+from ..model import Diagnosis, Finding, Outcome, Refusal, Step
 from .choices import as_lines, listed
 from .consequences import walk
 from .entries import Writer

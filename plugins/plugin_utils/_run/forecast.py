@@ -9,7 +9,7 @@ from .._diagnose.causes import causes_of
 from .._repair.phases import PHASES, RECOVERY
 from .._repair.predict import predict
 from .._repair.registry import KINDS
-from ..model import Cluster, Finding, Forecast, Diagnosis, Refusal, Step, by_key
+from ..model import Cluster, Diagnosis, Finding, Forecast, Refusal, Step, by_key
 from .diagnosis import diagnosed
 
 __all__ = ["after_check", "before_run"]

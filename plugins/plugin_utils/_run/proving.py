@@ -17,7 +17,7 @@ from .._diagnose.workloads.answers import failed_requests
 from .._repair.guards.kubelet_gate.put_off import PUT_OFF, second_turn
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
-from ..model import Cluster, Finding, Diagnosis, Step, by_key
+from ..model import Cluster, Diagnosis, Finding, Step, by_key
 from . import recovery_wait
 
 __all__ = ["LAST_PHASE", "awaited", "canary_hosts", "failing_hosts", "late_steps", "patience", "steps_of"]
@@ -32,7 +32,7 @@ _AFTER_CANARIES = (*_OF_OBJECTS, "trial_close")  # the goal of a trial may need 
 _NO_OBSTACLE = ("webhook_restore", "trial_close")  # their failure says nothing about their node
 _SAMPLE = 5  # nodes that get a canary although nothing is known against them
 _MOST = 100  # nodes that get a canary because of a finding or a repair
-_IDLE = ("kubelet.down", "runtime.down")  # no health test works on such a node, so none is tested there
+_IDLE = ("kubelet.down", "runtime.down")  # no health test can pass on such a node, so none is made there
 _BRIEFLY = 15  # seconds
 _ESSENTIAL_POD = "node.essential_pod_down"  # declares no health test, because that depends on the pod
 
@@ -89,7 +89,7 @@ def _is_untried(step: Step, cluster: Cluster) -> bool:
 
 
 def late_steps(diagnosis: Diagnosis, cluster: Cluster) -> list[Step]:
-    """Return the steps against the causes of failed health tests, idle nodes, workloads that are down, and failed steps.
+    """Return the steps against the causes of failed health tests and steps, idle nodes, and workloads that are down.
 
     A fault may not have shown in the inspection of its phase. Only a partial repair is made twice.
     """
@@ -139,7 +139,7 @@ def _with_starts(steps: Collection[Step], diagnosis: Diagnosis) -> list[Step]:
 
 
 def awaited(findings: Collection[Finding]) -> list[Finding]:
-    """Return the failures of health tests, and of the pods that health tests need, that may pass by themselves.
+    """Return the failures of health tests, and of the pods that they need, that may pass by themselves.
 
     After an outage, the API reports such a pod as ready until its kubelet is back, so the first wait can miss it.
     """

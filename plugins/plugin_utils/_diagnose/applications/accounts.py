@@ -11,9 +11,9 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
-from .outage_blame import HOUR, Failure, own_fault_proof, outage_during, outage_not_ruled_out
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
+from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
 from .outages import DAY, has_had_outage, kubelet_started
 from .recorded import last_boot, recorded
 from .silence import host_of, silent_nodes

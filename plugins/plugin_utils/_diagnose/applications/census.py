@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Literal
 
-from ...model import Cluster, Finding, Diagnosis
+from ...model import Cluster, Diagnosis, Finding
 from .accounts import Account, accounts
 from .data_paths import DataPath, data_paths
 from .following import CODES, cause_of

@@ -139,12 +139,12 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
     """
     answers = answers_of(cluster, node.name)
     if failing := [each for each in answers if each.proof.state == "fails"]:
-        examples = {attempted(each.questions[0]): each.questions[0] for each in failing}
+        examples = {attempted(each.requests[0]): each.requests[0] for each in failing}
         evidence = [f"{each.pod} cannot {what}: {each.said}" for what, each in examples.items()]
         if cluster.asked[node.name].forward_policy == "DROP":
             evidence.append("iptables drops forwarded packets unless a rule accepts them (-P FORWARD DROP)")
         first = failing[0].proof
-        return Found("critical", first.why, tuple(evidence), settling=True, about=first.function)
+        return Found("critical", first.why, tuple(evidence), settling=True, about=first.health_test)
     canary = cluster.pod_canaries.get(node.name)
     if canary is not None and canary.unreached and not canary.has_policies:  # that canary is deleted already
         return Found("critical", f"a new pod on {node.name} cannot {canary.unreached}")
@@ -152,7 +152,7 @@ def _network(node: Node, cluster: Cluster) -> Verdict:
 
 
 def _without_failure(node: Node, cluster: Cluster) -> Verdict:
-    """Return Ok only if the node's pods got answers. An excused failure proves nothing."""
+    """Return Ok only if the node's pods got answers. A failure that a policy may explain proves nothing."""
     answers = answers_of(cluster, node.name)
     working = {each.proof.health_test for each in answers if each.proof.state == "works"}
     untested = [each for each in answers if each.proof.state == "not_tested"]

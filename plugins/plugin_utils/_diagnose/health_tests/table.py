@@ -32,9 +32,9 @@ _NO_POD = {
 
 @dataclass(frozen=True)
 class Row:
-    """One health test."""
+    """One health test, as report.json shows it."""
 
-    function: str
+    function: str  # the name of the health test
     title: str
     state: State
     why: str
@@ -58,7 +58,7 @@ def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
     # stay Terminating.
     undeleted = (Proof("cleanup", "", "fails", each.summary) for each in findings if "cleanup" in broken_by(each))
     known = (*proofs(cluster, findings), *undeleted)
-    of = {name: [each for each in known if each.function == name] for name in HEALTH_TESTS}
+    of = {name: [each for each in known if each.health_test == name] for name in HEALTH_TESTS}
     return tuple(_with_gaps(_row(name, some, cluster), some) for name, some in of.items())
 
 
@@ -67,7 +67,7 @@ def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]
     tested = [*_writes(cluster), *_of_canaries(cluster), *_of_requests(cluster), *_of_endpoints(cluster)]
     tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster)]
     # A finding only says that a health test may be broken. If pods have asked, their answers decide.
-    decided = {each.function for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
+    decided = {each.health_test for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
     for finding in findings:
         if finding.severity != "critical":
             continue

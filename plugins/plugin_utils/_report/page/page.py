@@ -21,7 +21,7 @@ from ..._diagnose.common.log_lines import tidy
 from ..._diagnose.health_tests.table import Row, table
 from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
-from ...model import Cluster, Finding, Diagnosis
+from ...model import Cluster, Diagnosis, Finding
 from ..consequences import walk
 from ..entries import PLAN, PROBLEMS, Entry, Section, Writer
 from ..no_cause import NoCause

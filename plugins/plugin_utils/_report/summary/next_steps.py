@@ -20,7 +20,7 @@ from ..._repair.binding import to_give
 from ..._repair.step_report import StepReport
 from ..._run import rerun
 from ..._run.recovery_wait import expected
-from ...model import Cluster, Finding, Diagnosis, Refusal, Step
+from ...model import Cluster, Diagnosis, Finding, Refusal, Step
 from ..choices import listed
 from ..consequences import with_consequences
 from ..node_ranges import NodeNames

@@ -76,7 +76,7 @@ kr_try() {
   KR_TEST_PID=$!
 }
 
-# kr_ask_test_etcd SECONDS count|keys: ask the test restore etcd for the number or the names of all keys.
+# kr_ask_test_etcd SECONDS count|keys: ask the test etcd for the number or the names of all keys.
 kr_ask_test_etcd() {
   KR_ETCD_CA=$KR_ARG_CA KR_ETCD_CERT=$KR_ARG_CERT KR_ETCD_KEY=$KR_ARG_KEY
   kr_etcd_request "$1" -f \
@@ -84,7 +84,9 @@ kr_ask_test_etcd() {
 }
 # kr_number NAME: print that numeric field of KR_TEST_ANSWER, which kr_reads sets.
 kr_number() { printf '%s\n' "$KR_TEST_ANSWER" | sed -n "s/.*\"$1\":\"\([0-9]*\)\".*/\1/p"; }
-kr_reads() { KR_TEST_ANSWER=$(kr_ask_test_etcd $((10 + KR_BYTES / 104857600)) count) && [ -n "$(kr_number revision)" ]; }
+kr_reads() {
+  KR_TEST_ANSWER=$(kr_ask_test_etcd $((10 + KR_BYTES / 104857600)) count) && [ -n "$(kr_number revision)" ]
+}
 kr_reads_or_ended() { kr_reads || ! kr_is_running "$KR_TEST_PID"; }
 kr_test_loaded() { kr_loaded "$KR_TEST_PID"; }
 
@@ -103,7 +105,7 @@ kr_test_whole() {
   kr_fail "$words: this member stays stopped, and the next run offers another source"
 }
 
-# kr_test_prove: verify the revision and the keys of the test restore etcd, then stop it.
+# kr_test_prove: verify the revision and the keys of the test etcd, then stop it.
 # Sets KR_REVISION and KR_KEY_COUNT.
 kr_test_prove() {
   kr_wait_on kr_test_loaded "$KR_BYTES" 180 "the start of etcd with the copy of its data" kr_reads_or_ended
@@ -256,8 +258,9 @@ fi
 kr_need=$(kr_limit 60 du -Lsk "$kr_data" | cut -f1)
 KR_BYTES=$((${kr_need:-0} * 1024))
 kr_room "$KR_ARG_DATA_DIR" $((${kr_need:-0} + 131072)) "" "a copy of the etcd data"
-# After a power cut between the two renames, that is the proven data: the look offers it as a source.
-[ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TEST_DIR/member/restored-from" ] || KR_TEST_DIR=$KR_TEST_DIR-$KR_RUN
+# After a power cut between the two renames, that is the proven data: the inspection offers it as a source.
+[ -e "$KR_ARG_DATA_DIR/member/snap/db" ] || [ ! -f "$KR_TEST_DIR/member/restored-from" ] ||
+  KR_TEST_DIR=$KR_TEST_DIR-$KR_RUN
 KR_IMAGE=$KR_TEST_DIR/image-$(date +%s)-$$ # containerd 2.2 does not mount an image at the same path twice
 trap kr_end_test EXIT
 kr_remove_test "$KR_TEST_DIR"
