@@ -105,7 +105,7 @@ def _of_program(account: Account, cluster: Cluster) -> Iterator[Wait]:
     if not _lacks_server(error.text) and search(error.text, "data_damaged", "names_a_fault"):
         return  # it fails for a reason of its own, whatever else it has missed before
     logged = (error.text if error.is_logged else "", *reversed(_logged(account, cluster)))
-    lines = list(filter(_lacks_server, logged))
+    lines = list(filter(_lacks_server, dict.fromkeys(logged)))
     named = [wait for line in lines for wait in _among(_servers_in(line) or _words_in(line), line, account, cluster)]
     yield from named
     if not named and not any(map(_servers_in, lines)) and (lines or _gives_no_reason(account)):

@@ -57,9 +57,9 @@ kr_container_record() {
   fi
 }
 
-# kr_from_json <LOG: turn each line of a container's log that is a JSON object with a message into LEVEL: MESSAGE: ERROR,
-# followed by the server that it names. An operator wraps the lines of its database in lines of the level "info", so the
-# innermost level and message count. Routine lines are dropped. The result still has to pass kr_of_pod.
+# kr_from_json <LOG: turn each JSON object with a message into the line LEVEL: MESSAGE: ERROR host=SERVER, or drop it
+# if it is routine. An operator wraps the lines of its database in lines of the level "info", so the innermost level
+# and message count. The result still has to pass kr_of_pod.
 kr_from_json() {
   # shellcheck disable=SC2016 # fields of awk
   awk '

@@ -54,7 +54,7 @@ def _service(
     space: str, row: Mapping[str, Any], pods: Sequence[Row], down: Sequence[Workload], query: Query
 ) -> Service:
     """Return the facts of a row with the cells name, type, cluster IP, external IPs, ports, age and selector."""
-    name, __, cluster_ip, external, ports, __, selected = row["cells"]
+    name, __, cluster_ip, external, ports, __, selected = row["cells"][:7]
     selector = dict(term.split("=", 1) for term in selected.split(",") if "=" in term)
     matching = [pod for pod in pods if selector and selector.items() <= pod.labels.items()]
     owner = row.get("controller")
@@ -80,11 +80,11 @@ def _selected(selector: Mapping[str, str], pods: Sequence[Row], down: Sequence[W
 def _meant(
     name: str, selector: Mapping[str, str], controller: str, pods: Sequence[Row], down: Sequence[Workload]
 ) -> list[Workload]:
-    """Return the workloads behind a Service that selects no pod: by its other labels, its owner, or its name."""
+    """Return the workloads behind a Service that selects no pod: by its owner, its other labels, or its name."""
     owned = [workload for workload in down if controller in _controllers(workload)]
     without_roles = {label: value for label, value in selector.items() if value not in _ROLES}
     named = [workload for workload in down if workload.name.partition("/")[2] == name and not workload.ready]
-    return _selected(without_roles, pods, down) or owned or named
+    return owned or _selected(without_roles, pods, down) or named
 
 
 def _controllers(workload: Workload) -> set[str]:
