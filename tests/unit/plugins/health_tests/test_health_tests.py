@@ -137,6 +137,11 @@ def test_collected_garbage_does_not_hide_that_namespaces_cannot_be_deleted(code,
     assert {row.function: row.state for row in table(cluster, findings)}["cleanup"] == state
 
 
+def test_after_a_test_pod_no_row_says_that_none_was_started():
+    cluster = replace(asked(GOOD), pod_canaries={"w1": PodCanary()})
+    assert [row.function for row in table(cluster, ()) if "no test pod was started" in row.why] == []
+
+
 def with_addons(cluster, dns, proxy):
     workloads = (Workload("Deployment", "coredns", dns, 2), Workload("DaemonSet", "kube-proxy", proxy, proxy))
     for node in cluster.masters:
