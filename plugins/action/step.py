@@ -17,6 +17,7 @@ from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._actions.unplanned import repair
 from ..plugin_utils._repair import registry
 from ..plugin_utils._repair.step_report import Part
+from ..plugin_utils._repair.undo.trial_end import after_start
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preload import preload
@@ -92,7 +93,7 @@ class ActionModule(StepBase):
                 is_due = False
                 with suppress(AnsibleError):  # what was changed must be reported in any case
                     self.pipe("journal.sh", {}, 20)
-            yield part
+            yield after_start(self, step, part)
 
     def _check_relied_on(self, step: Step) -> None:
         """Refuse the step unless its `relies_on` steps have succeeded: a component could not restart without them."""

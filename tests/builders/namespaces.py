@@ -134,7 +134,7 @@ class Network:
 
     def change(self, host: str, make: str = "", take_back: str = "") -> str:
         """Run the repair's script, and return what it did."""
-        return self.sh(host, _STEP + sh_text("packet_path.sh"), make, take_back)
+        return self.sh(host, _STEP + sh_text("kernel_undo.sh") + sh_text("packet_path.sh"), make, take_back)
 
     def dumps(self, host: str) -> Dumps:
         """Dump a node. It has the programs in its /run/bin, and lacks those in its /run/without."""

@@ -115,6 +115,7 @@ TERMS = {
     "config.recreate": Terms(
         does="write the lost file again from the named source, and start its component with it",
         loses=("settings that only this node had, or that are newer than the source",),
+        keeps=("the earlier state, which comes back if the component rejects the new file",),
         risks=("with lower limits than before, a kubelet may reject or evict pods",),
         instead="put your own copy of the file back, then run again",
         stays="the component lacks its file",

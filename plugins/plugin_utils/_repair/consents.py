@@ -14,6 +14,7 @@ __all__ = [
     "ONLY_BOUND",
     "RUN_ID",
     "STOP_UNIT",
+    "TAKE_BACK",
     "is_of_the_cluster",
     "meaning",
     "names_in",
@@ -26,6 +27,7 @@ __all__ = [
 RUN_ID = r"\d{8}T\d{6}Z-[0-9a-f]{8}"
 APPLY = "repair.apply=KIND"
 STOP_UNIT = "host.stop_unit=UNIT"
+TAKE_BACK = "host.trial_take_back"
 _REMOVAL = "backup.remove=RUN"
 
 

@@ -3,7 +3,7 @@
 Never for etcd's members, data or keys: an undo there can lose what was written meanwhile.
 
 Each node that a trial changes has a mark until the trial ends. If the run is interrupted, the next one finds that mark,
-and ends the trial (trial_close_apply.py).
+and ends the trial (trial_end.py).
 """
 
 from __future__ import annotations
@@ -22,10 +22,11 @@ from .._transport.waiting import wait
 from ..codec import to_plain
 from ..model import Step
 from .step_report import Part
+from .trial_goal import Goal
 from .trial_partners import try_partner
 from .work import Criterion, OpenTrial, StepStopped, Work
 
-__all__ = ["Act", "Tried", "on_trial"]
+__all__ = ["Act", "Marks", "Tried", "on_trial"]
 
 
 @dataclass(frozen=True)
@@ -59,8 +60,7 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
     Before that, a second correction of the same failure is tried with it (trial_partners.py). An error is only raised
     if nothing was changed; otherwise the part's failure tells it, and names whatever could not be taken back.
     """
-    note = json.dumps({"title": step.title, "goal": to_plain(criterion.goal)})
-    marks = _Marks(work, step.title, trial_name(step.kind, time.time_ns()), note)
+    marks = Marks.of(work, step, criterion.goal)
     trial, was_in_vain = _Trial(step.title, marks), False
     try:
         why = trial.make(change)
@@ -89,7 +89,7 @@ def on_trial(work: Work, step: Step, change: Iterable[Act], criterion: Criterion
 
 
 @dataclass
-class _Marks:
+class Marks:
     """The marks of one trial on the nodes."""
 
     work: Work
@@ -97,6 +97,12 @@ class _Marks:
     name: str
     note: str
     hosts: list[str] = field(default_factory=list)
+
+    @classmethod
+    def of(cls, work: Work, step: Step, goal: Goal) -> Marks:
+        """Return the marks of a new trial of the step."""
+        note = json.dumps({"title": step.title, "goal": to_plain(goal)})
+        return cls(work, step.title, trial_name(step.kind, time.time_ns()), note)
 
     def open(self, at: str) -> Part:
         """Mark the trial on a host, unless that is done."""
@@ -119,7 +125,7 @@ class _Marks:
 @dataclass
 class _Trial:
     title: str
-    marks: _Marks
+    marks: Marks
     done: Part = field(default_factory=Part)
     # The acts that have to be taken back, each with whether it has reported a change.
     made: list[tuple[Act, bool]] = field(default_factory=list)

@@ -10,12 +10,27 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from .._diagnose.common.health_tests import FUNCTIONS, Proof
+from .._diagnose.edits.components import RUNTIME
+from .._diagnose.edits.failure import failure_of
+from .._diagnose.edits.rejection import rejects
 from .._diagnose.health_tests.table import proofs
 from .._diagnose.network.failed import doubted_connections
 from .._diagnose.views.connections import failed_ports
 from ..model import Cluster, Finding
 
-__all__ = ["Goal", "Standing", "of_functions", "standing"]
+__all__ = ["Goal", "RemadeFile", "Standing", "of_functions", "standing"]
+
+
+@dataclass(frozen=True)
+class RemadeFile:
+    """A file that was lost on all nodes, and that its component must accept."""
+
+    host: str
+    # "kubelet" or RUNTIME.
+    component: str
+    path: str
+    # The file replaces provisional defaults, with which the kubelet may start again.
+    ends_provisional: bool = False
 
 
 @dataclass(frozen=True)
@@ -34,6 +49,8 @@ class Goal:
     unharmed: tuple[str, ...] = ()
     # The codes of findings that no host may have, and the workloads that no finding may be about.
     absent: tuple[str, ...] = ()
+    # If it is given, the lists are empty.
+    file: RemadeFile | None = None
 
 
 class Standing(NamedTuple):
@@ -53,6 +70,8 @@ def of_functions(before: Collection[Proof], functions: Collection[str]) -> Goal:
 
 def standing(goal: Goal, cluster: Cluster, findings: Collection[Finding]) -> Standing:
     """Test the goal against the cluster as it is now. What a host could not be asked neither works nor fails."""
+    if goal.file is not None:
+        return _standing_of_file(goal.file, cluster)
     known = proofs(cluster, findings)
     failing = {(each.function, each.host) for each in known if each.state == "fails"}
     if harmed := [FUNCTIONS[name] for name in FUNCTIONS if name in goal.unharmed and name in dict(failing)]:
@@ -88,6 +107,20 @@ def standing(goal: Goal, cluster: Cluster, findings: Collection[Finding]) -> Sta
     if problem := next((clause for clause, results in unmet if all(fails for fails, __ in results)), ""):
         return Standing(problem)
     return Standing(untested=f"it is unknown whether {unmet[0][0]}") if unmet else Standing()
+
+
+def _standing_of_file(file: RemadeFile, cluster: Cluster) -> Standing:
+    """The goal is met if the component works, or fails with an error that is about something else."""
+    untested = Standing(untested=f"the {file.component} has not been seen to start with {file.path}")
+    node = next((node for node in cluster.hosts if node.name == file.host and node.reachable), None)
+    if node is None or (node.runtime if file.component == RUNTIME else node.kubelet) is None:
+        return untested
+    failure = failure_of(cluster, node, file.component)
+    if failure is None:
+        return Standing()
+    if not failure.cause:
+        return untested
+    return Standing(failure.headline if rejects(failure, file.path) else "")
 
 
 def _is_unmet(results: Collection[tuple[bool, bool]]) -> bool:

@@ -9,7 +9,7 @@ from ..._diagnose.encryption.encryption import prefix_of
 from ..._diagnose.experiments.subjects import lease_update
 from ..._diagnose.views.leases import names_of
 from ..._diagnose.views.node_names import owns_address
-from ..._inspect.experiments.experiments import Attempt, Split
+from ..._inspect.experiments.experiments import NO_ENDPOINT, Attempt, Split
 from .bench import Bench, Fields, Untried, finished
 from .services import ports_in, service_at
 
@@ -57,7 +57,7 @@ def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
     # A Service with two families has each pod twice.
     ready = [endpoint for endpoint in ready if (":" in endpoint.address) == (split.subject.count(":") > 1)] or ready
     if not ready:
-        yield Attempt(f"the Service {service}", "fails", "has no ready endpoint")
+        yield Attempt(f"the Service {service}", "fails", NO_ENDPOINT)
         return
     args = {"questions": "", "pid": split.pid or "", "dns_name": split.dns_name}
     asked = [f"{endpoint.address} {endpoint.port}" for endpoint in ready[:_MOST]]

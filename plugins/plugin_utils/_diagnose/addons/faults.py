@@ -25,7 +25,17 @@ from .revisions import reverted
 from .serving import domain_of, in_corefile, in_service
 from .suspects import Down, down_pods, failed_functions, reader
 
-__all__ = ["Fault", "cause_of", "edits_for", "fatal_error", "fault_of", "faults", "last_words", "network_fault"]
+__all__ = [
+    "Fault",
+    "cause_of",
+    "edits_for",
+    "fatal_error",
+    "fault_of",
+    "faults",
+    "lacks_pod_range",
+    "last_words",
+    "network_fault",
+]
 
 # The reasons in a container's status whose message is the runtime's error.
 _NOT_STARTED = ("StartError", "ContainerCannotRun", "RunContainerError", "CreateContainerError", "ErrImagePull")
@@ -81,6 +91,12 @@ def faults(cluster: Cluster) -> tuple[Fault, ...]:
 def fault_of(finding: Finding, cluster: Cluster) -> Fault | None:
     """Return the fault that the finding reports, or None."""
     return next((f for f in faults(cluster) if (f.role.code, f.workload) == (finding.code, finding.about)), None)
+
+
+def lacks_pod_range(finding: Finding, cluster: Cluster) -> bool:
+    """Tell whether the finding is about a pod that exits because its Node has no podCIDR."""
+    fault = fault_of(finding, cluster)
+    return fault is not None and fault.crash is not None and bool(search(fault.crash.said, "addon_host_range"))
 
 
 def cause_of(cluster: Cluster, workload: str) -> str:

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 
 from ...model import Cluster, Finding, Node
+from ..addons.faults import lacks_pod_range
 from ..common.failure_rules import search
 from ..edits.components import COMPONENTS_OF, RUNTIME, failed_component
 from ..edits.failure import failure_of
@@ -41,6 +42,7 @@ _WAITS_FOR = {
     "node.canary_failed": (*_OF_THE_API, _SCHEDULER, *_OF_A_NODE),
     "node.pod_network_broken": _OF_THE_API,
     "network.endpoint_fails": _OF_THE_API,
+    "addon.network_broken": (*_OF_THE_API, _MANAGER),
     "addon.proxy_outdated": _OF_THE_API,
     "kubelet.down": _OF_A_NODE,
     "runtime.down": (RUNTIME,),
@@ -148,6 +150,8 @@ def _is_silent_alone(node: Node, cluster: Cluster) -> bool:
 
 def _has_own_reason(finding: Finding, node: Node, cluster: Cluster) -> bool:
     """Tell whether the finding names an error that is no timeout, or its component exits for a reason of its own."""
+    if finding.code == "addon.network_broken":
+        return not lacks_pod_range(finding, cluster)
     if finding.code in _QUOTING and finding.quoted:
         return not search(finding.quoted[0], "no_progress", "network_not_ready")
     failures = (failure_of(cluster, node, name) for name in COMPONENTS_OF.get(finding.code, ()))

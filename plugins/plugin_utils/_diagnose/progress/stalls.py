@@ -4,9 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from ipaddress import ip_network
 from typing import NamedTuple
 
+from ..._inspect.addons.addon_facts import dig
+from ..._inspect.experiments.experiments import NO_ENDPOINT, Attempt
 from ...model import Cluster, Finding, Node
+from ..addons.faults import lacks_pod_range
+from ..addons.suspects import reader
 from ..common.failure_rules import search
 from ..edits.components import RUNTIME
 from ..experiments.narrowing import made
@@ -18,7 +23,8 @@ from ..views.working_apiservers import is_serving, serving
 from ..workloads.answers import answers_of, failed_questions
 from ..workloads.pod_needs import has_network_pods
 from ..workloads.pods import obstacles, pods_of, unexplained
-from ..workloads.roles import DNS, role_of
+from ..workloads.roles import DNS, NETWORK, role_of, workload_of
+from ..workloads.workloads import addons_in, listing
 from .bottlenecks import bottlenecks
 
 __all__ = ["NETWORK_POD", "STALLS", "Stall", "Suspect", "stall_of"]
@@ -27,6 +33,7 @@ NETWORK_POD = "the pod of the network plugin"
 _API, _MANAGER, _SCHEDULER = "kube-apiserver", "kube-controller-manager", "kube-scheduler"
 _SETTLED = 120  # seconds after which a kubelet or a server is no longer starting
 _RECONNECTED = 90  # seconds after the start of an API server by which its clients watch again
+_NODE_PREFIX = 24  # the default length of a node's IPv4 range
 
 
 class Suspect(NamedTuple):
@@ -52,6 +59,8 @@ class Stall:
     needs: tuple[Callable[[Node, Cluster], bool], ...]
     # Whether the test passes. That its finding is gone is not enough: a restart hides most findings for a while.
     passes: Callable[[Node, Cluster], bool]
+    # How long that may take after the restart: a controller takes its lease, and a kubelet reports.
+    seconds: int = 90
 
 
 def stall_of(finding: Finding, node: Node, cluster: Cluster) -> tuple[str, list[Suspect]] | None:
@@ -161,6 +170,60 @@ def _manager_of_garbage(finding: Finding, node: Node, cluster: Cluster) -> list[
     return [] if any(controller.collector_line for controller in controllers) else _leader(_MANAGER, cluster)
 
 
+def _manager_of_endpoints(finding: Finding, node: Node, cluster: Cluster) -> list[Suspect]:
+    """The EndpointSlices of DNS have a pod that is gone, or none although the Service selects ready pods."""
+    failing = _failing_dns_endpoints(finding, cluster)
+    is_empty = any(attempt.result == NO_ENDPOINT for attempt in failing) and _selects_ready_dns_pods(cluster)
+    is_shown = is_empty or any(_is_gone(attempt, cluster) for attempt in failing)
+    return _leader(_MANAGER, cluster) if is_shown else []
+
+
+def _failing_dns_endpoints(finding: Finding, cluster: Cluster) -> list[Attempt]:
+    if finding.code == "node.pod_network_broken" and finding.about != "dns":
+        return []
+    return [attempt for tried in made(cluster, "endpoints") if tried.split.dns_name for attempt in tried.failing]
+
+
+def _is_gone(attempt: Attempt, cluster: Cluster) -> bool:
+    """Tell whether the API lacks the pod of this endpoint. Only the pods of control plane nodes are listed."""
+    space, __, pod = attempt.program.partition("/")
+    facts = cluster.node(attempt.host).controllers if attempt.host and space == "kube-system" else None
+    if facts is None or not facts.pods:
+        return False
+    return pod not in facts.pods
+
+
+def _selects_ready_dns_pods(cluster: Cluster) -> bool:
+    """Tell whether all pods of DNS are ready, and each Service that pods ask has a selector that matches them."""
+    master = reader(cluster)
+    if master is None or master.addons is None:
+        return False
+    for addon in addons_in(master.addons):
+        ready, wanted = addon.counts
+        if addon.role is not DNS or not ready or ready < wanted:
+            continue
+        labels = dig(addon.whole, "spec", "template", "metadata", "labels") or {}
+        specs = (service["spec"] for service in master.addons.objects.get(listing(addon.space, "services"), ()))
+        selectors = [spec.get("selector") for spec in specs if spec.get("clusterIP") in cluster.services.dns]
+        if selectors and all(selector and selector.items() <= labels.items() for selector in selectors):
+            return True
+    return False
+
+
+def _manager_of_ranges(finding: Finding, node: Node, cluster: Cluster) -> list[Suspect]:
+    """The manager must be told to allocate ranges, and have one for each Node."""
+    master, beats = reader(cluster), heartbeats(cluster)
+    facts = master.addons if master is not None else None
+    if facts is None or beats is None or not facts.allocates_ranges or not lacks_pod_range(finding, cluster):
+        return []
+    try:
+        network = ip_network(facts.pod_network.partition(",")[0], strict=False)
+    except ValueError:
+        return []
+    is_exhausted = network.version == 4 and len(beats.names) > 2 ** (_NODE_PREFIX - network.prefixlen)
+    return [] if is_exhausted else _leader(_MANAGER, cluster)
+
+
 def _candidate(finding: Finding, node: Node, cluster: Cluster) -> list[Suspect]:
     return _instances(finding.quoted[0], cluster)[:1]
 
@@ -209,9 +272,7 @@ def _stopped_etcd(finding: Finding, node: Node, cluster: Cluster) -> list[Suspec
 
 
 def _dns_pods(finding: Finding, node: Node, cluster: Cluster) -> list[Suspect]:
-    if finding.code == "node.pod_network_broken" and finding.about != "dns":
-        return []
-    failing = (attempt for tried in made(cluster, "endpoints") if tried.split.dns_name for attempt in tried.failing)
+    failing = _failing_dns_endpoints(finding, cluster)
     pods = {Suspect(attempt.host, attempt.program) for attempt in failing if "/" in attempt.program}
     return sorted(pod for pod in pods if pod.host and role_of(pod.name.rsplit("-", 2)[0]) == DNS)
 
@@ -260,6 +321,12 @@ def _starts_pods(node: Node, cluster: Cluster) -> bool:
     return not ages or (pods.newest is not None and pods.newest <= max(ages))
 
 
+def _runs_network_pod(node: Node, cluster: Cluster) -> bool:
+    if node.kubelet is None or not pods_of(node).is_listed:
+        return False
+    return not any(role_of(workload_of(pod)) is NETWORK for pod in pods_of(node).waiting)
+
+
 def _answers(function: str) -> Callable[[Node, Cluster], bool]:
     def passes(node: Node, cluster: Cluster) -> bool:
         proofs = (answers.proof for host in cluster.asked for answers in answers_of(cluster, host))
@@ -289,6 +356,22 @@ STALLS = {
         _manager_of_garbage,
         (_api_works,),
         _collects,
+    ),
+    # Before "dns", which would replace a pod that is gone.
+    "endpoints": Stall(
+        ("node.pod_network_broken", "network.endpoint_fails"),
+        "the EndpointSlices of DNS are not updated",
+        _manager_of_endpoints,
+        (_api_works,),
+        _answers("dns"),
+    ),
+    "pod_range": Stall(
+        ("addon.network_broken",),
+        "the node gets no range for its pods",
+        _manager_of_ranges,
+        (_api_works,),
+        _runs_network_pod,
+        seconds=390,  # the pod of the network plugin may be in its longest back-off
     ),
     "election": Stall(
         ("controllers.lease_stale",), "a controller has no leader", _candidate, (_api_works,), _have_leaders

@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ...codec import OPTIONAL
 from ..lists import read_lists
 from ..records import FileFact, Section
 from ..text.logs import Line, lines
@@ -51,6 +52,8 @@ class AddonFacts:
     bridges: dict[str, str] = field(default_factory=dict)
     # An API path -> its objects: none if the object does not exist. A path that could not be read is left out.
     objects: dict[str, tuple[ApiObject, ...]] = field(default_factory=dict)
+    # The controller manager is known to have --allocate-node-cidrs=true.
+    allocates_ranges: bool = field(default=False, metadata=OPTIONAL)
 
 
 def dig(value: Any, *keys: str) -> Any:
@@ -72,6 +75,7 @@ def parse(section: Section | str) -> AddonFacts:
         words=tuple(LastWords(f"{log[1]}/{log[2]}", log[3], lines(text)) for log, text in logs if log),
         domain=section.value("domain"),
         pod_network=section.value("pod_network"),
+        allocates_ranges=section.value("allocates_ranges") == "true",
         cni_files=tuple(map(section.file, section.all("cni_file"))),
         cni_used=section.bodies.get("used", ("", 0))[0],
         cni_pods=tuple(sorted({f"{spaces[file]}/{name}" for file, name in names.items() if file in spaces})),

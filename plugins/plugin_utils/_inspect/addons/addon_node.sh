@@ -7,6 +7,8 @@ kr_section_addon_node() {
   kr_val domain "$KR_PICK"
   kr_pick "$KCM_TEXT" cluster-cidr
   kr_val pod_network "$KR_PICK"
+  kr_pick "$KCM_TEXT" allocate-node-cidrs
+  kr_val allocates_ranges "$KR_PICK"
   for addon_pod in ${KR_SET_PODS:-}; do kr_addon_logs "${addon_pod}_"; done
   for addon_pod in ${KR_SET_WORKLOADS:-}; do kr_addon_logs "$addon_pod-"; done
   kr_cni_files

@@ -5,7 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Literal
 
-__all__ = ["Attempt", "Experiment", "Kind", "Mark", "Split", "Verb"]
+__all__ = ["NO_ENDPOINT", "Attempt", "Experiment", "Kind", "Mark", "Split", "Verb"]
+
+NO_ENDPOINT = "has no ready endpoint"  # as the result of an attempt
 
 # The parts, and the subject whose parts they are:
 #   servers    the API servers           the path of a request

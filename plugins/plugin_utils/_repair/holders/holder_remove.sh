@@ -2,7 +2,7 @@
 # Removes the holder KR_ARG_TARGET, unless it differs from KR_ARG_SEEN. KR_ARG_DO names a function below. One that ends
 # with _back takes a removal back, with the value "earlier" that the removal has reported.
 # Writes only: the leftover path that the question has shown.
-# Needs: holder_lib.sh
+# Needs: holder_lib.sh kernel_undo.sh
 # Requires: do seen target
 # Optional: earlier resource seconds units
 
@@ -29,12 +29,15 @@ kr_holder_move_path() {
   kr_as_seen "$KR_ARG_TARGET"
   kr_move_away "$KR_ARG_TARGET"
   kr_value earlier "$KR_MOVED_TO"
+  kr_journal "leftover move_path $KR_ARG_TARGET $KR_MOVED_TO"
   kr_did "moved the leftover $KR_ARG_TARGET to $KR_MOVED_TO"
 }
 
 kr_holder_move_path_back() {
   if [ -e "$KR_ARG_TARGET" ] || [ -L "$KR_ARG_TARGET" ]; then
-    kr_note "$KR_ARG_TARGET exists again, so the leftover stays in the run directory"
+    if [ -e "$KR_ARG_EARLIER" ] || [ -L "$KR_ARG_EARLIER" ]; then
+      kr_note "not undone: $KR_ARG_TARGET exists again, so the leftover stays at $KR_ARG_EARLIER"
+    fi
     return 0
   fi
   [ -n "$KR_ARG_EARLIER" ] && mv "$KR_ARG_EARLIER" "$KR_ARG_TARGET" || kr_fail "$KR_ARG_TARGET could not be put back"
@@ -48,7 +51,9 @@ kr_holder_remove_addresses() {
   for address in $KR_ARG_SEEN; do
     ! kr_is_gateway "$address" || kr_holder_changed "the use of $address"
   done
-  kr_journal "flush $KR_ARG_TARGET, which had $KR_ARG_SEEN"
+  for address in $KR_ARG_SEEN; do
+    kr_kernel_undo "$KR_ARG_TARGET-$address" ip -4 addr replace "$address" dev "$KR_ARG_TARGET"
+  done
   kr_limit 10 ip -4 addr flush dev "$KR_ARG_TARGET" || kr_fail "the address of $KR_ARG_TARGET could not be removed"
   kr_did "took the leftover address $KR_ARG_SEEN off $KR_ARG_TARGET"
 }
@@ -57,6 +62,7 @@ kr_holder_remove_addresses_back() {
   local address
   for address in $KR_ARG_SEEN; do
     kr_limit 10 ip -4 addr replace "$address" dev "$KR_ARG_TARGET" || kr_fail "$address could not be put back"
+    kr_kernel_undone "$KR_ARG_TARGET-$address"
   done
   kr_did "gave $KR_ARG_TARGET the address $KR_ARG_SEEN again"
 }
@@ -66,12 +72,23 @@ kr_holder_rename_container() {
   said=$(kr_limit 20 docker inspect --format '{{.State.Status}} {{.Name}}' "$KR_ARG_TARGET" 2>/dev/null)
   case $said in "$KR_ARG_SEEN /k8s_"*) ;; *) kr_holder_changed "the container $KR_ARG_TARGET" ;; esac
   kr_value earlier "${said#*/}"
-  kr_journal "renamed container $KR_ARG_TARGET, was ${said#*/}"
+  kr_journal "leftover rename_container $KR_ARG_TARGET ${said#*/}"
   kr_limit 20 docker rename "$KR_ARG_TARGET" "aside-$KR_ARG_TARGET" || kr_fail "the container could not be renamed"
   kr_did "renamed the leftover container ${said#*/} to aside-$KR_ARG_TARGET"
 }
 
 kr_holder_rename_container_back() {
+  local name
+  name=$(kr_limit 20 docker inspect --format '{{.Name}}' "$KR_ARG_TARGET" 2>/dev/null)
+  [ "$name" != "/$KR_ARG_EARLIER" ] || return 0
+  if [ -z "$name" ] && kr_limit 20 docker version >/dev/null 2>&1; then
+    kr_note "not undone: the leftover container $KR_ARG_TARGET is gone"
+    return 0
+  fi
+  if kr_limit 20 docker inspect --format '{{.Name}}' "$KR_ARG_EARLIER" >/dev/null 2>&1; then
+    kr_note "not undone: another container has the name $KR_ARG_EARLIER now"
+    return 0
+  fi
   kr_limit 20 docker rename "$KR_ARG_TARGET" "$KR_ARG_EARLIER" || kr_fail "the container did not get its name back"
   kr_did "gave the container its name $KR_ARG_EARLIER back"
 }

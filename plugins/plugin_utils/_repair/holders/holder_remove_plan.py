@@ -121,7 +121,7 @@ StepKind[HolderArgs](
     may_fail=True,
     is_partial=True,
     files=_files,
-    undo=Undoing("never", "the component now has what the holder had; a path that was moved is in the run directory"),
+    undo=Undoing("if_named", "the holder would be in the way of the component again, at its next start at the latest"),
     doc="""Remove what holds a port, lock or path that a component needs.
 
 With the consent C(host.remove_leftover), it removes a leftover that nobody owns. It ends a process of the same

@@ -1,10 +1,9 @@
 # shellcheck shell=sh
 # Make changes in the kernel's network, or take them back. KR_ARG_MAKE has lines of "ID COMMAND<tab>UNDO", and
 # KR_ARG_TAKE_BACK lines of "ID UNDO". The byte 037 separates the words of a command; no shell reads them.
-# A change is in force while a file has its ID as the name. A boot removes that file together with the change.
 # Writes only: files of ours.
+# Needs: kernel_undo.sh
 # Requires: make take_back
-KR_IN_FORCE=/run/kuberevive/kernel
 KR_GAP=$(printf '\037') KR_TAB=$(printf '\t')
 
 # The functions for rules take TOOL TABLE CHAIN first. For nft, TABLE has the family before the name.
@@ -182,8 +181,7 @@ kr_run() {
 
 kr_kernel_make() {
   [ ! -e "$KR_IN_FORCE/$1" ] || return 0
-  { (umask 077 && mkdir -p "$KR_IN_FORCE") && true >"$KR_IN_FORCE/$1"; } || kr_fail "$KR_IN_FORCE is not writable"
-  kr_journal "kernel $1 ${2#*"$KR_TAB"}"
+  kr_in_force "$1" "${2#*"$KR_TAB"}"
   kr_kernel "${2%%"$KR_TAB"*}" || { rm -f "$KR_IN_FORCE/$1"; kr_fail "$KR_KERNEL_CHANGE failed: $KR_KERNEL_OUTPUT"; }
   kr_did "$KR_KERNEL_CHANGE"
 }
@@ -193,7 +191,7 @@ kr_is_gone() {
   [ "$KR_KERNEL_STATUS" -ne 9 ] || return 1
   case $1 in move-back* | nft-delete* | *"$KR_GAP-D$KR_GAP"* | ip*"${KR_GAP}del$KR_GAP"*) ;; *) return 1 ;; esac
   printf '%s\n' "$KR_KERNEL_OUTPUT" |
-    grep -qE 'Bad rule|No chain|does not exist|: No such (file|process)|Cannot find device'
+    grep -qE 'Bad rule|No chain|does not exist|: No such (file|process)|Cannot find device|Cannot assign requested|Address not found'
 }
 
 # kr_kernel_back ID COMMAND: add a failure to kr_left, because the other changes must still be taken back.

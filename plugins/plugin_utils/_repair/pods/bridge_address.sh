@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Give the bridge KR_ARG_BRIDGE the IPv4 address KR_ARG_ADDRESS in place of its one. With KR_ARG_BACK, give it the
 # address back that this run has replaced.
-# Needs: holder_lib.sh
+# Needs: holder_lib.sh kernel_undo.sh
 # Requires: address bridge
 # Optional: back
 
@@ -32,6 +32,8 @@ kr_bridge_back() {
   for place in $(kr_places "$KR_RUN"); do
     old=$(cat "$place/bridge-address" 2>/dev/null) || continue
     [ "$present" = "$old" ] || kr_swap_address "$present" "$old"
+    kr_kernel_undone bridge-old
+    kr_kernel_undone bridge-new
     return
   done
 }
@@ -49,5 +51,7 @@ if [ -n "${KR_ARG_BACK:-}" ]; then
   kr_bridge_back
 elif [ "$kr_present" != "$KR_ARG_ADDRESS" ]; then
   kr_backup_text bridge-address "$kr_present"
+  kr_kernel_undo bridge-old ip -4 addr replace "$kr_present" dev "$KR_ARG_BRIDGE"
+  kr_kernel_undo bridge-new ip -4 addr del "$KR_ARG_ADDRESS" dev "$KR_ARG_BRIDGE"
   kr_swap_address "$kr_present" "$KR_ARG_ADDRESS"
 fi </dev/null

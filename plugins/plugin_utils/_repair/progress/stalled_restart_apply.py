@@ -16,7 +16,6 @@ from .stalled_restart_plan import Restart, StalledArgs
 
 __all__ = ["apply"]
 
-_HELPS_WITHIN = 90  # seconds: a controller takes its lease, and a kubelet reports
 _RESTARTED = "stalled-restarts"  # the note of the parts that this run has restarted
 
 
@@ -37,7 +36,7 @@ def apply(work: Work, step: Step[StalledArgs]) -> Iterator[Part]:
         # Both controllers may lack a leader, so the next one does not wait for this test.
         if own == {"election"} and any("election" in later["tests"] for later in restarts[number:]):
             continue
-        wait(_HELPS_WITHIN, partial(_test_again, work, own, failing))
+        wait(max(STALLS[test].seconds for test in own), partial(_test_again, work, own, failing))
     if failing:
         parts = " and ".join(restart["title"] for restart in restarts)
         failures = " and ".join(STALLS[test].failure for test in sorted(failing))

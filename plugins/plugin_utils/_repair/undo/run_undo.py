@@ -40,6 +40,10 @@ _SWITCHES = {
     "rmmod": "unload the kernel module",
     "modprobe": "load the kernel module",
 }
+_OF_HOLDERS = {
+    "move_path": "put the leftover {target} back, unless that path exists again",
+    "rename_container": "give the leftover container its name {earlier} back, unless another one has that name",
+}
 _STAYS = {  # what remains although that object is restored
     "/configmaps/kube-proxy": (
         "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
@@ -57,10 +61,12 @@ class UndoArgs(TypedDict):
     named: list[str]
 
 
-def read(work: Work, run: str, named: Collection[str], cluster: Cluster, trial: str = "") -> Undo:
+def read(
+    work: Work, run: str, named: Collection[str], cluster: Cluster, trial: str = "", *, spares_etcd: bool = False
+) -> Undo:
     """Return what can be undone of that run on the node, or of one trial of it.
 
-    Raises StepRefused if that is unknown or forbidden.
+    Raises StepRefused if that is unknown or forbidden. spares_etcd: the caller sees to it that no member stops.
     """
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
@@ -68,7 +74,7 @@ def read(work: Work, run: str, named: Collection[str], cluster: Cluster, trial: 
         raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
     if "too_new" in answer.values:
         raise StepRefused("too_new", answer.values["too_new"])
-    needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
+    needed = _NO_QUORUM if _has_member(node) and not spares_etcd and not _quorum(node, cluster) else ""
     undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed, trial)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(
@@ -206,6 +212,9 @@ def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) ->
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), title)
     if undo.kernel:
         yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), title)
+    for removal, target, earlier in undo.holders:
+        back = {"do": f"{removal}_back", "target": target, "seen": "", "earlier": earlier}
+        yield work.outcome(work.pipe("holder_remove.sh", back), title)
     if undo.firewall:
         yield work.outcome(work.pipe("firewall_close.sh", {"rows": undo.firewall}), title)
     if undo.modes:
@@ -256,6 +265,7 @@ def describe_changes(undo: Undo) -> list[str]:
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
     found += [f"unless the node has booted, {_in_kernel(each)}" for each in undo.kernel]
+    found += [_OF_HOLDERS[removal].format(target=target, earlier=earlier) for removal, target, earlier in undo.holders]
     found += map(_in_firewall, undo.firewall)
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
     return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
@@ -266,6 +276,7 @@ def kept(undo: Undo) -> tuple[str, ...]:
     repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
     return (
         *repairs,
+        *(f"not undone: end {name}: an ended process cannot be brought back" for name in undo.ended),
         *(what for path, __ in undo.objects for end, what in _STAYS.items() if path.endswith(end)),
         *(
             f"not undone: start {name}: the cluster depends on it; to stop it: systemctl stop {name}"

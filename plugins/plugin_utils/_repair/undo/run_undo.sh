@@ -130,9 +130,9 @@ kr_switch() {
   esac
   if ! said=$(kr_limit 30 "$@" 2>&1 </dev/null); then
     said="$* failed: $(printf '%s\n' "$said" | kr_redact | tail -n 1)"
-    # The area may be gone, the module in use: no later run could do better.
+    # The area may be gone, the module in use, the port of a unit taken: no later run could do better.
     case $word in
-      swapon | rmmod) kr_note "not undone: $said" ;;
+      swapon | rmmod | start) kr_note "not undone: $said" ;;
       try-restart) kr_note "$name does not start with its earlier files" ;;
       *) kr_fail "$said" ;;
     esac

@@ -6,11 +6,10 @@ from typing import TypedDict
 
 from ..._diagnose.common.unfinished import open_trials
 from ...model import Cluster, Finding, Node
+from ..consents import TAKE_BACK
 from ..registry import Planned, StepKind, Undoing
 
-__all__ = ["TAKE_BACK", "CloseArgs"]
-
-TAKE_BACK = "host.trial_take_back"  # a consent
+__all__ = ["CloseArgs"]
 
 
 class CloseArgs(TypedDict):

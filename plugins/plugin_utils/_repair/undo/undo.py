@@ -52,6 +52,9 @@ _OF_OBJECTS = "object_undo"  # the part of an undo that changes objects of the A
 _OTHER = "outside_the_trial"  # stands for all that a run did besides one trial
 _OPENED_PORTS = "firewall_open"  # only in the journals of 1.3.0 and earlier
 _ADMINISTRATORS = "/clusterrolebindings/kubeadm:cluster-admins"
+_WITHOUT_FILES = ("kubelet_start", "bridge_address")  # in the phase of the kubelet
+_HOLDER = re.compile(r"leftover (move_path|rename_container) (\S+) (\S+)")
+_ENDED = re.compile(r"end (\S* \(PID \d+\))")
 _RESTORE = ("etcd_quorum_restore", "etcd_member_replace")
 
 
@@ -98,6 +101,10 @@ class Undo:
     kernel: tuple[str, ...] = ()
     # What takes new rules out of a firewall, the last one first, as firewall_close.sh runs it.
     firewall: tuple[str, ...] = ()
+    # Leftovers to put back, the last one first, each as the removal of holder_remove.sh, its target and its "earlier".
+    holders: tuple[tuple[str, ...], ...] = ()
+    # Processes that an undone repair has ended.
+    ended: tuple[str, ...] = ()
     # File modes of private keys, as NOW|BEFORE|PATH.
     modes: tuple[str, ...] = ()
     # API objects with their paths, the last changed first.
@@ -124,7 +131,7 @@ class Undo:
         The kubelet reads its files only at its start. It need not be healthy once its repair is undone: the operator
         was warned, and has named that repair.
         """
-        of_files = (kind for kind in self.kinds if kind in registry.KINDS and kind != "kubelet_start")
+        of_files = (kind for kind in self.kinds if kind in registry.KINDS and kind not in _WITHOUT_FILES)
         if any(registry.KINDS[kind].phase == "kubelet" for kind in of_files):
             return "restart"
         return "prove" if _AN_UNDO in self.kinds else ""
@@ -151,13 +158,27 @@ def of_trial(journal: str, name: str) -> str:
         if (found := re.fullmatch(r"(trial \S+) back", text)) and f"{found[1]} open" in texts:
             began = texts.index(f"{found[1]} open")
             in_vain |= {number for number in range(began, last) if rows[number][1] == rows[last][1]}
+    saved = _saved_first(text for __, who, text in rows[first:] if who == step)
     kept = []
     for number, (time, who, text) in enumerate(rows):
+        if number < first and text.partition(" ")[2] in saved:
+            continue
+        if text.removeprefix("created ") in saved:
+            kept.append((time, who, text.replace("created", "backup", 1)))
+            continue
         if (number > first and who == step) or (number in in_vain and who == step and text.startswith("backup ")):
             kept.append((time, who, text))
         elif number not in in_vain and (_path(text) or text.startswith("created ")):
             kept.append((time, _OTHER, text))
     return "\n".join(map("\t".join, kept))
+
+
+def _saved_first(texts: Iterable[str]) -> set[str]:
+    """Return the files that an earlier step has created, and that were saved before these lines wrote them."""
+    first_words: dict[str, str] = {}
+    for word, __, path in (text.partition(" ") for text in texts):
+        first_words.setdefault(path, word)
+    return {path for path, word in first_words.items() if word == "created"}
 
 
 def title_of(kind: str) -> str:
@@ -251,6 +272,8 @@ def undo_of(
         addresses=tuple(f"{m[1]} {m[2]}" for text in texts if (m := re.fullmatch(r"address (\S+) dev (\S+)", text))),
         kernel=tuple(text.removeprefix("kernel ") for text in reversed(texts) if text.startswith("kernel ")),
         firewall=tuple(text.removeprefix("firewall ") for text in reversed(texts) if text.startswith("firewall ")),
+        holders=tuple(m.groups() for text in reversed(texts) if (m := _HOLDER.fullmatch(text))),
+        ended=tuple(m[1] for text in texts if (m := _ENDED.fullmatch(text))),
         modes=tuple(
             f"{m[2]}|{m[3]}|{m[1]}" for text in texts if (m := re.fullmatch(r"mode (/.+) ([0-7]+), was ([0-7]+)", text))
         ),
@@ -319,6 +342,9 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
         return f"the earlier certificate {name} was missing, damaged or not accepted"
     if name := next((text.removeprefix("unrecorded ") for text in texts if text.startswith("unrecorded ")), ""):
         return f"{name} may hold a secret, so it was not recorded: the report of that run shows the change"
+    ended = [m[1] for text in texts if (m := _ENDED.fullmatch(text))]
+    if ended and not any(text.startswith(("leftover ", "kernel ", "stop-holder ")) for text in texts):
+        return f"it has ended {' and '.join(ended)}, and an ended process cannot be brought back"
     for path in paths:
         file = files.get(path)
         if file is None:

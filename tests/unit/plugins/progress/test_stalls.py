@@ -15,16 +15,30 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.progr
     STALLS,
     stall_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.workloads import (
+    DAEMONSETS,
+    listing,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import (
+    AddonFacts,
+    LastWords,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.experiments.experiments import (
+    NO_ENDPOINT,
     Attempt,
     Experiment,
     Split,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import (
+    Asked,
+    Question,
+    Services,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.waits import ProgramWaits, Waits
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.scheduling.scheduling import PendingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.progress import stalled_restart_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.prompts.alternatives import choices_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
@@ -240,6 +254,73 @@ def test_a_network_plugin_is_only_suspected_if_it_has_pods():
     cluster = asking(("pod_to_pod", "timeout"))
     assert suspected(cluster, "pod_to_pod") == []
     assert suspected(with_needs(cluster, plugins=("calico",)), "pod_to_pod") == [NETWORK_POD]
+
+
+def with_addons(cluster, host="m1", **facts):
+    listed = changed(cluster, host, "controllers", workloads=()) if cluster.node(host).is_master else cluster
+    return with_node(listed, host, addons=AddonFacts(**facts))
+
+
+def without_dns_endpoints(selector, ready=2):
+    template = {"metadata": {"labels": {"k8s-app": "kube-dns"}}, "spec": {"containers": [{"name": "coredns"}]}}
+    coredns = {
+        "metadata": {"name": "coredns", "namespace": "kube-system"},
+        "spec": {"replicas": 2, "template": template},
+        "status": {"readyReplicas": ready},
+    }
+    service = {"metadata": {"name": "kube-dns"}, "spec": {"clusterIP": "10.96.0.10", "selector": selector}}
+    objects = {listing("kube-system", "deployments"): (coredns,), listing("kube-system", "services"): (service,)}
+    cluster = with_addons(asking(("dns", "refused")), objects=objects)
+    empty = replace(cluster.experiments[0], attempts=(Attempt("the Service", "fails", NO_ENDPOINT),))
+    return replace(cluster, experiments=(empty,), services=Services("10.96.0.1", ("10.96.0.10",), ""))
+
+
+def test_the_manager_is_suspected_if_dns_has_ready_pods_and_no_endpoint():
+    right = {"k8s-app": "kube-dns"}
+    assert suspected(without_dns_endpoints(right), "dns") == ["kube-controller-manager"]
+    assert suspected(without_dns_endpoints(right, ready=0), "dns") == []
+    assert suspected(without_dns_endpoints({"k8s-app": "other"}), "dns") == []
+    assert suspected(without_dns_endpoints(None), "dns") == []
+
+
+@pytest.mark.parametrize(
+    ("pods", "part"),
+    [
+        ({"etcd-m1": "Running"}, "kube-controller-manager"),
+        ({"coredns-5d78c9869d-x2x9z": "Running"}, "kube-system/coredns-5d78c9869d-x2x9z"),
+        (None, "kube-system/coredns-5d78c9869d-x2x9z"),
+    ],
+    ids=["gone", "there", "not listed"],
+)
+def test_the_manager_is_suspected_if_the_pod_of_an_endpoint_is_gone(pods, part):
+    assert suspected(changed(asking(("dns", "timeout")), "m1", "controllers", pods=pods), "dns") == [part]
+
+
+def without_range(said='failed to acquire lease: node "w1" pod cidr not assigned', **flags):
+    """Return a cluster in which Flannel keeps exiting on w1."""
+    pod = WaitingPod("kube-flannel/kube-flannel-ds-x", "CrashLoopBackOff", 900, "DaemonSet/kube-flannel-ds")
+    status = {"name": "c", "restartCount": 5, "lastState": {"terminated": {"reason": "Error"}}}
+    path = f"{listing('kube-flannel', 'pods')}/kube-flannel-ds-x"
+    objects = {DAEMONSETS: (), path: ({"status": {"containerStatuses": [status]}},)}
+    flags = {"allocates_ranges": True, "pod_network": "10.244.0.0/16", **flags}
+    cluster = with_addons(with_needs(settled(), pods=Pods(is_listed=True, waiting=(pod,))), objects=objects, **flags)
+    return with_addons(cluster, "w1", words=(LastWords(pod.name, "c", (Line(ago(9), said),)),) * 2)
+
+
+def test_the_manager_is_restarted_if_a_node_gets_no_range():
+    assert restarted(without_range()) == ["kube-controller-manager on m2"]
+    for cluster, is_cured in ((without_range(), False), (settled(), True)):
+        assert STALLS["pod_range"].passes(cluster.node("w1"), cluster) is is_cured
+
+
+@pytest.mark.parametrize(
+    "site",
+    [{"allocates_ranges": False}, {"pod_network": "10.244.0.0/23"}, {"said": "Unable to find default route"}],
+    ids=["it allocates none", "none is left", "another error"],
+)
+def test_a_manager_that_has_no_range_to_give_is_left_alone(site):
+    assert "addon.network_broken" in [finding.code for finding in judged(without_range(**site)).findings]
+    assert restarted(without_range(**site)) == []
 
 
 def applied(monkeypatch, broken, *afterwards):

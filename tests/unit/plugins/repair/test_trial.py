@@ -19,6 +19,7 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.object_edits import Field, ObjectEdit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits import config_revert_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files.put_back_apply import ROWS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network import connection_setting_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets import packet_path_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_revert_apply
@@ -230,7 +231,10 @@ def test_no_repair_of_members_data_or_keys_is_on_trial():
     on_trial = {kind for kind, module in modules.items() if trial.__name__ in imported_by(module)}
     tested_elsewhere = {"firewall_allow", "runtime_cgroup", "webhook_restore"}
     general_remedies = {"config_correct", "bridge_address", "holder_remove"}
-    assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies}
-    for kind in (*on_trial, *PARTNER_KINDS):
+    # One table has all lost files, and only those with the consent config.recreate are on trial.
+    recreating = {kind for kind in ROWS if "config.recreate" in registry.KINDS[kind].doc}
+    assert recreating == {"unit_restore", "runtime_config", "kubelet_config", "kubelet_flags_file"}
+    assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies, *ROWS, "trial_close"}
+    for kind in (*(on_trial - ROWS.keys()), *recreating, *PARTNER_KINDS):
         assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
         assert not {"etcd", "pki", "encryption", "certificates", "nodes"} & {*modules[kind].split(".")}

@@ -18,7 +18,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_revert_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal, of_functions, standing
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_close_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_close_apply, trial_end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import (
     FileChange,
     changes_of,
@@ -60,7 +60,7 @@ def file(monkeypatch, tmp_path):
     path.write_text("old")
     criterion = Criterion(interrupt, goal=Goal(findings=(FAILURE.id,)))
     monkeypatch.setattr(network_revert_apply, "functions_work", lambda *about: criterion)
-    for module in (trial, trial_close_apply):
+    for module in (trial, trial_end):
         monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
     change = planned("network_revert", {"path": str(path), "content": "new"}, "w1")
     with pytest.raises(KeyboardInterrupt):

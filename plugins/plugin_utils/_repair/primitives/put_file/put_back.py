@@ -57,6 +57,7 @@ class LostFile:
 Content = Text | Source
 # A source. Returns None if it lacks the file, and raises Refuse or StepRefused if no later source may be used.
 Find = Callable[[Work, LostFile], Content | None]
+_Write = Callable[[Work, Step, LostFile, Content], Part]
 
 
 def _nothing(work: Work) -> Iterable[Part]:
@@ -75,8 +76,9 @@ class PutBack:
     is_partial: bool = False
 
 
-def put_back(work: Work, step: Step, job: PutBack) -> Iterator[Part]:
-    """Find the content of all files, and then write them in their order."""
+def put_back(work: Work, step: Step, job: PutBack, write: _Write | None = None) -> Iterator[Part]:
+    """Find the content of all files, and then write them in their order, by default with `put`."""
+    write = write or put
     refusals: list[StepRefused] = []
     found: list[tuple[LostFile, Content]] = []
 
@@ -94,7 +96,7 @@ def put_back(work: Work, step: Step, job: PutBack) -> Iterator[Part]:
     yield from job.before(work)
     for file, content in found:
         try:
-            yield put(work, step, file, content)
+            yield write(work, step, file, content)
         except StepRefused as refusal:
             note(refusal)
     if refusals:
