@@ -16,8 +16,8 @@ description:
   - With the consent C(host.stop_unit=UNIT), it stops and disables another unit that listens on a standard port of
     Kubernetes, unless that unit may have data that is in use.
   - The change is taken back unless the component gets past its error. An ended process cannot be brought back.
-  - "C(rollback.yml) never undoes this repair: the component now has what the holder had; a path that was moved is in
-    the run directory."
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the holder would be in the way of
+    the component again, at its next start at the latest.
 options:
   allow:
     description:
