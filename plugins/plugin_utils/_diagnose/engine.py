@@ -32,7 +32,7 @@ from .unanswered import explained
 from .views.gone_hosts import joining
 from .views.last_shutdown import is_late, last_shutdown
 
-__all__ = ["at_boot", "causes", "finding_types", "judge", "layers_of", "load"]
+__all__ = ["at_boot", "causes", "diagnose", "finding_types", "layers_of", "load"]
 
 
 @dataclass(frozen=True)
@@ -46,7 +46,8 @@ _ORDER = """
     addons.addons network.addresses apiserver.apiserver health_tests.health_tests runtime.cgroup_driver
     network.connections
     controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
-    etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential
+    etcd.etcd_cluster apiserver.health_probes host.space host.host host.forwarding host.file_systems host.units
+    kubelet.kubelet kubelet.kubelet_credential
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     fencing.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
@@ -105,7 +106,7 @@ def layers_of() -> dict[str, str]:
     return {code: each.layer for each in CHECKS for code in each.codes}
 
 
-def judge(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
+def diagnose(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Finding, ...], tuple[Outcome, ...]]:
     """Run the checks of these layers. Return the findings, root causes first, and each check's outcome per node."""
     declared = finding_types()
     wanted = set(layers)

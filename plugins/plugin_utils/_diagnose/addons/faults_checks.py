@@ -36,7 +36,7 @@ _OF_HOST = (
             headline="the cluster's DNS is broken",
             at_boot="stays",
             explained_by=_OF_HOST,
-            breaks=DNS.functions,
+            breaks=DNS.health_tests,
             runbooks=("coredns-crashloopbackoff", "an-add-on-fails"),
             advice=READ_ERROR_AND_EVENTS,
         ),
@@ -45,7 +45,7 @@ _OF_HOST = (
             headline="kube-proxy is broken",
             at_boot="stays",
             explained_by=_OF_HOST,
-            breaks=PROXY.functions,
+            breaks=PROXY.health_tests,
             runbooks=("an-add-on-fails",),
             advice=READ_ERROR_AND_EVENTS,
         ),
@@ -54,7 +54,7 @@ _OF_HOST = (
             headline="the network plugin is broken",
             at_boot="stays",
             explained_by=_OF_HOST,
-            breaks=NETWORK.functions,
+            breaks=NETWORK.health_tests,
             runbooks=("an-add-on-fails",),
             advice=READ_ERROR_AND_EVENTS,
         ),
@@ -63,7 +63,7 @@ _OF_HOST = (
             headline="a storage driver is broken",
             at_boot="stays",
             explained_by=_OF_HOST,
-            breaks=STORAGE.functions,
+            breaks=STORAGE.health_tests,
             runbooks=("a-volume-is-stuck", "an-add-on-fails"),
             advice=READ_ERROR_AND_EVENTS,
         ),
@@ -86,7 +86,7 @@ def _faults(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
     `addon.network_broken`: The network plugin keeps failing, or has a wrong object.
 
-    Repair: `object_change`, with consent.
+    Repair: `object_change`, with consent; `stalled_restart`, with consent, if the node gets no range for its pods.
 
     `addon.storage_broken`: A storage driver keeps failing, or has a wrong object.
 
@@ -110,7 +110,7 @@ def _found(fault: Fault) -> Found:
     )
     return Found(
         "critical" if fault.is_outage else "warning",
-        f"{name} fails{f', so {effect}' if fault.is_outage or not fault.role.functions else ''}: {fault.text}",
+        f"{name} fails{f', so {effect}' if fault.is_outage or not fault.role.health_tests else ''}: {fault.text}",
         (*evidence, *((f"{crash.down.pod.name} on {crash.down.node.name}: {crash.said}",) if crash else ())),
         settling=not cause and not (crash and crash.is_lasting),
         code=fault.role.code,
@@ -126,7 +126,7 @@ def _found(fault: Fault) -> Found:
     layer="kubelet",
     needs=("kubelet",),
     at_boot="may_pass",
-    breaks=NETWORK.functions,
+    breaks=NETWORK.health_tests,
     runbooks=("failed-to-create-pod-sandbox",),
     advice=COMPARE_NETWORK_FILES,
     also=(
@@ -134,7 +134,7 @@ def _found(fault: Fault) -> Found:
             "network.plugin_removed",
             headline="the node is set up for a network plugin that is gone",
             at_boot="may_pass",
-            breaks=NETWORK.functions,
+            breaks=NETWORK.health_tests,
             runbooks=("failed-to-create-pod-sandbox",),
             advice=COMPARE_NETWORK_FILES,
         ),

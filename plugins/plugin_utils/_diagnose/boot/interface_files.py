@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection
 from dataclasses import dataclass
+from fnmatch import fnmatchcase
 from posixpath import dirname
 
 from ..._inspect.boot.boot import BootFacts, Row
@@ -45,7 +46,7 @@ class InterfaceFile:
     path: str
     topic: str
     # The lines that the node has let out: the addresses of interfaces, other=ADDRESS, and a few settings.
-    lines: frozenset[str]
+    lines: tuple[str, ...]
 
     @property
     def managers(self) -> tuple[str, ...]:
@@ -57,13 +58,38 @@ class InterfaceFile:
         """Tell whether the file says that it is not meant for the boot."""
         return any(_OFF.fullmatch(line) for line in self.lines)
 
-    def gives(self, address: str) -> bool:
-        """Tell whether the file gives an interface this address. Earlier archives have whole lines."""
-        return any(address in re.split("[=,;/ ]", line) for line in self.lines if not line.startswith("other="))
+    def gives(self, address: str, names: Collection[str]) -> bool:
+        """Tell whether the file gives this address to the interface with these names, or to an unknown one.
+
+        Earlier archives have whole lines.
+        """
+        for part in self._parts():
+            is_given = any(address in re.split("[=,;/ ]", line) for line in part if not line.startswith("other="))
+            if is_given and _may_be_for(part, names):
+                return True
+        return False
+
+    def _parts(self) -> list[list[str]]:
+        """Split the lines by interface. The other managers have a file for each interface."""
+        parts: list[list[str]] = [[]]
+        for line in self.lines:
+            if line.startswith("for=") and self.topic in ("netplan", "ifupdown"):
+                parts.append([])
+            parts[-1].append(line)
+        return parts
 
     def names(self, *addresses: str) -> bool:
         """Tell whether the file has all these addresses."""
         return set(addresses) <= {word for line in self.lines for word in re.split("[=,;/ ]", line)}
+
+
+def _may_be_for(lines: Collection[str], names: Collection[str]) -> bool:
+    """Tell whether these lines may be about the interface with these names. eth0:1 is a label of eth0."""
+    settings = (line.partition("=") for line in lines)
+    patterns = [value.partition(":")[0] for key, __, value in settings if key in ("for", "DEVICE", "interface-name")]
+    if not patterns or "matched=yes" in lines or any(pattern.startswith("!") for pattern in patterns):
+        return True
+    return any(fnmatchcase(name, pattern) for name in names for pattern in patterns)
 
 
 class InterfaceFiles:
@@ -82,7 +108,7 @@ class InterfaceFiles:
             for path in boot.all(f"files.{topic}"):
                 # What was written to /run after the boot is gone at the next one.
                 if not (path.startswith("/run/") and self.is_changed(path)):
-                    self.files.append(InterfaceFile(path, topic, frozenset(lines.get(path, ()))))
+                    self.files.append(InterfaceFile(path, topic, tuple(lines.get(path, ()))))
 
     def is_changed(self, path: str) -> bool:
         """Tell whether the site has changed the file since the boot set up the network."""
@@ -99,9 +125,12 @@ class InterfaceFiles:
         """Return the files for the boot that have all these addresses."""
         return [file for file in self.files if file.names(*addresses) and not file.is_off]
 
-    def giving(self, address: str) -> list[InterfaceFile]:
-        """Return the files for the boot that give an interface this address."""
-        return [file for file in self.files if file.gives(address) and not file.is_off]
+    def giving(self, address: str, device: str) -> list[InterfaceFile]:
+        """Return the files for the boot that give this interface the address, by its name or an alternative one."""
+        links = self._boot.dumps.texts.get("links", "") if self._boot.dumps else ""
+        own = "".join(re.findall(rf"(?m)^\d+: {re.escape(device)}[:@].*", links))
+        names = [device, *re.findall(r"altname ([\w.-]+)", own)]
+        return [file for file in self.files if file.gives(address, names) and not file.is_off]
 
     def rejections(self, paths: Collection[str]) -> list[Row]:
         """Return the errors that the managers' own programs have found in these files."""

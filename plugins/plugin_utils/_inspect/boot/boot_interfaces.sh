@@ -5,6 +5,7 @@
 # Print as rows the IP addresses in a file, except those of name and time servers, and the few settings that bind an
 # interface to a zone of firewalld or keep it down. The word before an address tells whether an interface gets it; all
 # others, such as gateways, are printed as other=ADDRESS. A line ends at a word that may announce a secret.
+# for=NAME begins the part of a file that is about this interface. With matched=yes, it may be about another one.
 # guard:            awk "$KR_BOOT_ADDRESSES" FILE
 # leaves the node:  10.0.0.2
 # stays:            [WireGuard]\nPrivateKey=hunter2\n[hunter2]\nName=hunter2
@@ -12,7 +13,22 @@
 # shellcheck disable=SC2016 # fields of awk
 KR_BOOT_ADDRESSES='
   function row(text) { printf "%s\t%d\t%s\n", FILENAME, FNR, text }
-  { sub(/(^|[ \t])#.*|\r$/, ""); gsub(/["\047]/, ""); sub(/^[ \t]+/, ""); sub(/[ \t]+$/, "") }
+  function begin_part(name) { row("for=" (name ~ /^[][A-Za-z0-9_.:*?!-]+$/ ? name : "*")) }
+  FNR == 1 { section = ""; depth = 0 }
+  { sub(/(^|[ \t])#.*|\r$/, ""); gsub(/["\047]/, ""); indent = match($0, /[^ \t]/) }
+  { sub(/^[ \t]+/, ""); sub(/[ \t]+$/, "") }
+  /^[[]/ { section = $0 }
+  section == "[Match]" && /^Name *=/ {
+    names = $0; sub(/^Name *= */, "", names); count = split(names, words, " ")
+    for (n = 1; n <= count; n++) begin_part(words[n])
+  }
+  $1 == "iface" { begin_part($2) }
+  # In netplan, depth is the indentation of the interfaces in a list of them, and -1 before the first one.
+  depth < 0 && indent { depth = indent }
+  depth > 0 && indent && indent < depth { depth = 0; begin_part("*") }
+  depth > 0 && indent == depth { begin_part($1 ~ /:$/ ? substr($1, 1, length($1) - 1) : "*") }
+  /^(ethernets|bonds|bridges|vlans):$/ { depth = -1 }
+  /(^|[ {,])match:/ || $1 == "mapping" { row("matched=yes") }
   /^(;|dns|DNS|NTP|label:|lifetime:)/ { next }
   /^(interface-name|zone|autoconnect|DEVICE|ZONE|ONBOOT|BOOTPROTO)=[A-Za-z0-9_.:-]+$/ { row($0); next }
   function is_address(word) {
@@ -22,6 +38,9 @@ KR_BOOT_ADDRESSES='
   function is_given(has_prefix) {
     if (key == "Address" || key == "addresses:") return has_prefix
     if (key ~ /^(address(es)?[0-9]*|IPADDR[0-9]*|IPV6ADDR(_SECONDARIES)?)$/) return has_prefix || !since_key
+    return is_command()
+  }
+  function is_command() {
     return key_before == "ifconfig" || (key_before ~ /^a(ddr(ess)?)?$/ && key ~ /^(add|replace)$/)
   }
   FNR == 1 { key = "" }
@@ -30,8 +49,10 @@ KR_BOOT_ADDRESSES='
     for (n = 1; n <= count; n++) {
       word = tolower(words[n])
       if (is_address(word)) {
-        if (is_given(index($0, words[n] "/"))) row(word)
-        else if (key != "addresses:" || list_of != "nameservers:") row("other=" word)
+        if (is_given(index($0, words[n] "/"))) {
+          row(word)
+          if (is_command()) row("matched=yes")
+        } else if (key != "addresses:" || list_of != "nameservers:") row("other=" word)
         since_key++
       } else if (word ~ /^[a-z]/) {
         key_before = key; key = words[n]; since_key = 0

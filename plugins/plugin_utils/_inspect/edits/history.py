@@ -1,4 +1,4 @@
-"""Facts of the second look, which only a node with a problem gets: configuration files and their past."""
+"""Facts of the follow-up read, which only a node with a problem gets: configuration files and their past."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime, timezone
+from itertools import chain
 from typing import Literal, cast
 
 import yaml
@@ -104,6 +105,8 @@ class OwnChange:
     kind: str
     # the file that it wrote or moved away, if any
     path: str = ""
+    # of the file that the run has left there, or "missing"; empty if unknown
+    sha256: str = field(default="", metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -135,7 +138,7 @@ class Available:
 
 @dataclass(frozen=True)
 class History:
-    """What the second look has read on one node. Times are epoch seconds there."""
+    """What the follow-up read has found on one node. Times are epoch seconds there."""
 
     # by component
     files: dict[str, tuple[ConfigFile, ...]] = field(default_factory=dict)
@@ -172,8 +175,11 @@ class History:
 
     def by_whom(self, path: str, at: int) -> str:
         """Return " by Kuberevive (KIND, run RUN)" if a repair has made this change of the file, or else ""."""
+        files = chain(self.host_files, *self.files.values())
+        present = next((file.sha256 for file in files if file.path == path), "")
         for change in reversed(self.own_changes):
-            if change.path == path and 0 <= change.at - at <= _SAME_CHANGE:
+            is_edited_since = bool(present and change.sha256) and present != change.sha256
+            if change.path == path and 0 <= change.at - at <= _SAME_CHANGE and not is_edited_since:
                 return f" by Kuberevive ({change.kind}, run {change.run})"
         return ""
 
@@ -236,8 +242,8 @@ def _available(section: Section) -> Available:
 def _own_changes(section: Section) -> Iterator[OwnChange]:
     for row in section.all("own_change"):
         with suppress(ValueError):  # a torn line
-            time, run, kind, *path = row.rstrip(" ").split(" ", 3)
-            yield OwnChange(_utc(time.removesuffix("Z")), run, kind, "".join(path))
+            time, run, kind, checksum, *path = row.rstrip(" ").split(" ", 4)
+            yield OwnChange(_utc(time.removesuffix("Z")), run, kind, "".join(path), checksum.strip("-"))
 
 
 def _process(section: Section, component: str) -> Process:

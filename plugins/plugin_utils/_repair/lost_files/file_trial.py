@@ -9,7 +9,7 @@ from __future__ import annotations
 from ..._diagnose.edits.components import RUNTIME
 from ...model import Step
 from ..primitives.put_file.put_back import Content, LostFile, put
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Marks
 from ..trial_goal import Goal, RemadeFile
 from ..work import StepRefused, Work
@@ -20,7 +20,7 @@ __all__ = ["put_on_trial", "take_trials"]
 _STARTED_BY = {RUNTIME: "runtime_config", "kubelet": "kubelet_start"}
 
 
-def put_on_trial(work: Work, step: Step, file: LostFile, content: Content) -> Part:
+def put_on_trial(work: Work, step: Step, file: LostFile, content: Content) -> StepResult:
     """Open a trial for a file of the kubelet or the runtime, and write the file."""
     if not file.reader and "/kubelet.service" not in file.path:  # another unit, which comes from a peer
         return put(work, step, file, content)

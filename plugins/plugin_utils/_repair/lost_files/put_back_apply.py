@@ -33,7 +33,7 @@ from ..primitives.put_file.remade import RECREATE
 from ..primitives.put_file.sources import adapted_copies, backup, copies, planned_text
 from ..registry import Refuse
 from ..runtime.runtime_plan import ConfigArgs
-from ..step_report import Part
+from ..step_report import StepResult
 from ..transfer.archived import archived_manifest
 from ..work import StepRefused, Work
 from .file_trial import put_on_trial
@@ -41,7 +41,7 @@ from .file_trial import put_on_trial
 __all__ = ["ROWS", "apply"]
 
 
-def apply(work: Work, step: Step) -> Iterator[Part]:
+def apply(work: Work, step: Step) -> Iterator[StepResult]:
     """Put back the files that the row of the step's kind lists.
 
     Files that no node had are put on trial, unless they are for the next boot: nothing starts with those now.
@@ -62,7 +62,7 @@ def _units(step: Step[UnitArgs]) -> PutBack:
             of_peers = adapted_copies(args["peers"], lambda peer, text: swapped(text, args["swaps"][peer]))
         return LostFile(path, (of_peers, backup), "cut" if path in args["cut"] else "", is_secret=True)
 
-    def before(work: Work) -> Iterator[Part]:
+    def before(work: Work) -> Iterator[StepResult]:
         for path, text in texts.items():
             need_present(work, path, named_in(text), DEFAULTS)
         if args.get("held"):  # with its settings back, etcd would start on a directory that may be empty
@@ -84,7 +84,7 @@ def _runtime_config(step: Step[ConfigArgs]) -> PutBack:
 def _kubelet_config(step: Step[KubeletConfigArgs]) -> PutBack:
     args = step.args
 
-    def before(work: Work) -> Iterator[Part]:
+    def before(work: Work) -> Iterator[StepResult]:
         need_present(work, args["path"], args["named"], args["origin"])
         return iter(())
 
@@ -155,7 +155,7 @@ def _named_files(step: Step[NamedFileArgs]) -> PutBack:
         sources = (copies(args["peers"]), backup)
         return LostFile(path, sources, "cut" if path in args["cut"] else "", is_secret=path in args["secret"])
 
-    def after(work: Work) -> Iterator[Part]:
+    def after(work: Work) -> Iterator[StepResult]:
         if args["restart"]:  # the kubelet would only try again after minutes
             yield work.outcome(work.pipe("kubelet_again.sh", {"healthz": args["healthz"]}), step.title)
 

@@ -191,7 +191,8 @@ kr_is_gone() {
   [ "$KR_KERNEL_STATUS" -ne 9 ] || return 1
   case $1 in move-back* | nft-delete* | *"$KR_GAP-D$KR_GAP"* | ip*"${KR_GAP}del$KR_GAP"*) ;; *) return 1 ;; esac
   printf '%s\n' "$KR_KERNEL_OUTPUT" |
-    grep -qE 'Bad rule|No chain|does not exist|: No such (file|process)|Cannot find device|Cannot assign requested|Address not found'
+    grep -qE -e 'Bad rule|No chain|does not exist|: No such (file|process)|Cannot find device' \
+      -e 'Cannot assign requested address|Address not found'
 }
 
 # kr_kernel_back ID COMMAND: add a failure to kr_left, because the other changes must still be taken back.

@@ -15,7 +15,7 @@ from ...codec import from_plain
 from ...model import Step
 from ..consents import TAKE_BACK
 from ..lost_files.file_trial import take_trials
-from ..step_report import Part
+from ..step_report import StepResult
 from ..trial import Marks
 from ..trial_goal import Goal, RemadeFile, Standing, standing
 from ..work import StepRefused, Work
@@ -29,9 +29,9 @@ _PATIENCE = 60  # seconds, as in the trial itself
 _SAME_OUTAGE = 3600
 
 
-def after_start(work: Work, step: Step, start: Part) -> Part:
+def after_start(work: Work, step: Step, start: StepResult) -> StepResult:
     """End the trials of the files that have waited for this step to start their component. Return the whole result."""
-    ended = Part()
+    ended = StepResult()
     for name in take_trials(work, step.kind):
         if not start.failed:
             Marks(work, step.title, name, "", [work.host]).close("stays")
@@ -42,11 +42,11 @@ def after_start(work: Work, step: Step, start: Part) -> Part:
                 if part.failed:
                     break
         except (StepRefused, AnsibleError) as error:  # the mark stays, and the failed start must still be reported
-            ended = ended.then(Part(lines=(str(error),)))
+            ended = ended.then(StepResult(lines=(str(error),)))
     return replace(start.then(ended), failed="; ".join(filter(None, (start.failed, ended.failed))))
 
 
-def end_trial(work: Work, step: Step, run: str, name: str, *, may_take_back: bool = False) -> Iterator[Part]:
+def end_trial(work: Work, step: Step, run: str, name: str, *, may_take_back: bool = False) -> Iterator[StepResult]:
     """End one trial of that run. may_take_back: the operator has given TAKE_BACK."""
 
     def mark(do: str) -> Answer:
@@ -61,11 +61,11 @@ def end_trial(work: Work, step: Step, run: str, name: str, *, may_take_back: boo
     change = f'the change of run {run} ("{title}")'
     problem, untested = _tested(work, goal) if goal else Standing("its mark is damaged, so it cannot be tested")
     if untested:
-        yield Part(lines=(f"{change} stays in force without a test: {untested}",))
+        yield StepResult(lines=(f"{change} stays in force without a test: {untested}",))
         return
     if not problem:
         why = f"no error is about {file.path}" if file else "what it was to repair works"
-        yield work.outcome(mark("stays"), step.title).then(Part(True, (f"{change} is not taken back: {why}",)))
+        yield work.outcome(mark("stays"), step.title).then(StepResult(True, (f"{change} is not taken back: {why}",)))
         return
     undo = run_undo.read(work, run, (), work.cluster_known(), trial=name, spares_etcd=file is not None)
     if undo.kept:
@@ -110,7 +110,7 @@ def _tested(work: Work, goal: Goal) -> Standing:
 
     def problem() -> str:
         if hosts := sorted({each[0] for each in (*goal.connections, *goal.ports)} & known):
-            work.look_again(hosts)
+            work.inspect_again(hosts)
         findings = work.findings_now()
         seen.append(standing(goal, work.cluster_known(), findings))
         return seen[-1].problem

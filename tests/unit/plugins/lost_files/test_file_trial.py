@@ -15,7 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.action.step import ActionMod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.ending import Ending, PathState, Run
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile, History
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files import put_back_apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
@@ -72,7 +72,7 @@ class Node(Work):
     def start(self, failed="the kubelet does not become healthy"):
         """Apply kubelet_start as the action does, with this result of its script."""
         self.KIND, self.asked = "kubelet_start", []
-        self._check_relied_on, self._parts = lambda made: None, lambda made: [Part(True, failed=failed)]
+        self._check_relied_on, self._parts = lambda made: None, lambda made: [StepResult(True, failed=failed)]
         (part,) = ActionModule.apply(self, planned("kubelet_start", {}))
         assert part.failed == failed
         return " ".join(part.lines)

@@ -24,8 +24,11 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.addons 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.api_access import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_pod_apply as network_pod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods import pod_replacement
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods.pod_replacement import (
+    Replacer,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 HEALTHY = captured("current", "healthy")
 ADMIN = admin_args(HEALTHY.node("m1"))
@@ -94,15 +97,15 @@ def marked(mark, allow):
 
 
 def follow(api, mark="keys-new", allow=f"pki.new_keys {CONSENT}"):
-    (step,) = judged(marked(mark, allow)).steps
+    (step,) = diagnosed(marked(mark, allow)).steps
     return "\n".join(line for part in addon_follow.apply(api, step) for line in part.lines)
 
 
 def question(api):
     cluster = marked("pods-keys-100", "pki.new_keys addon.repair_unfinished")
-    judgement = judged(cluster)
-    assert judgement.steps == ()
-    (refusal,) = with_obstacles(judgement, obstacles(api, judgement, cluster)).refusals
+    diagnosis = diagnosed(cluster)
+    assert diagnosis.steps == ()
+    (refusal,) = with_obstacles(diagnosis, obstacles(api, diagnosis, cluster)).refusals
     return refusal
 
 
@@ -209,6 +212,15 @@ def test_the_mark_of_kube_proxy_stays_until_its_pods_are_replaced(repair):
     del api.pods[0]["guarded"]
     list(repair.apply(api, step))
     assert (api.evicted, api.unmarked) == (["proxy"], [MARK])
+
+
+def test_the_cni_files_are_saved_on_the_node_of_the_pod_before_it_is_evicted():
+    api = Api(CALICO)
+    parts = Replacer(api, ADMIN, "m1", "w1").replace_all({"what": "network", "node": "w1"})
+    next(parts)
+    assert (api.asked[-1], api.evicted) == (("network_keep", "w1"), [])
+    list(parts)
+    assert api.evicted == ["calico"]
 
 
 def test_only_the_network_plugin_of_that_node_is_replaced():
