@@ -24,9 +24,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.addons 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.clients.api_access import admin_args
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_pod_apply as network_pod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods import pod_replacement
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods.pod_replacement import (
-    Replacer,
-)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
@@ -216,7 +213,7 @@ def test_the_mark_of_kube_proxy_stays_until_its_pods_are_replaced(repair):
 
 def test_the_cni_files_are_saved_on_the_node_of_the_pod_before_it_is_evicted():
     api = Api(CALICO)
-    parts = Replacer(api, ADMIN, "m1", "w1").replace_all({"what": "network", "node": "w1"})
+    parts = pod_replacement.Replacer(api, ADMIN, "m1", "w1").replace_all({"what": "network", "node": "w1"})
     next(parts)
     assert (api.asked[-1], api.evicted) == (("network_keep", "w1"), [])
     list(parts)
