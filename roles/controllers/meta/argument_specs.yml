@@ -12,8 +12,8 @@ argument_specs:
         description:
           - The consents that you give.
           - 'These matter to the repairs of this entry point: C(addon.missing), C(addon.proxy_server_unreachable),
-            C(addon.repair_unfinished), C(addon.replace_pods), C(config.recreate), C(config.revert), C(etcd.start_empty),
-            C(host.addresses_move), C(host.gone=HOST), C(host.trial_take_back), C(network.delete_pod), C(network.pod_resolver_outdated),
+            C(addon.repair_unfinished), C(addon.replace_pods), C(config.revert), C(etcd.start_empty), C(host.addresses_move),
+            C(host.gone=HOST), C(host.trial_take_back), C(network.delete_pod), C(network.pod_resolver_outdated),
             C(network.replace_pods), C(node.end_maintenance), C(node.end_pods), C(node.free_pods=HOST), C(node.gone=HOST),
             C(node.is_off=HOST), C(node.register), C(node.restart_kubelet), C(node.volume_stuck), C(object.change=OBJECT),
             C(pki.stored_token_rejected), C(repair.apply=stalled_restart), C(volume.wrong_disk=HOST:VOLUME), C(workload.pod_failed).'

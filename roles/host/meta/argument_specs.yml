@@ -104,8 +104,8 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
-          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(config.recreate), C(host.addresses_move),
-            C(kubelet.manifest_generated), C(node.rebuild=HOST), C(pki.admin_conf_missing), C(pki.new_keys).'
+          - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(host.addresses_move), C(kubelet.manifest_generated),
+            C(node.rebuild=HOST), C(pki.admin_conf_missing), C(pki.new_keys).'
         type: list
         elements: str
       kuberevive_accept:

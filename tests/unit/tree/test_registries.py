@@ -24,7 +24,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.c
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_choice import REPLACE_PODS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS, STOP_UNIT
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS, STOP_UNIT, TAKE_BACK
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.restore_choices import (
     OF_DAMAGED,
     UNPROTECTED,
@@ -142,7 +142,7 @@ def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_aske
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
     # Constants that other functions ask for.
     asked |= {REPLACE_PODS, TO_NEW, TO_OLD, OF_DAMAGED, UNPROTECTED, END_MAINTENANCE, REGISTER, COPY_SECRET}
-    asked |= {STOP_UNIT, _LEFTOVER, *(row.consent for row in kernel_plan._ROWS if row.consent)}
+    asked |= {STOP_UNIT, TAKE_BACK, _LEFTOVER, *(row.consent for row in kernel_plan._ROWS if row.consent)}
     assert asked ^ set(CONSENTS) == set()
 
 

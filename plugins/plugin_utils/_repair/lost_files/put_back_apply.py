@@ -11,7 +11,6 @@ from ..._diagnose.views.node_values import swapped
 from ..._inspect.etcd.etcd import wal_of
 from ..._inspect.records import FileFact
 from ...model import Step
-from ..consents import names_in
 from ..host.unit_restore_plan import UnitArgs
 from ..kubelet.kubelet_flags_file_plan import FlagsFileArgs, adapted
 from ..kubelet.manifests.lost_manifest import LostManifest
@@ -29,7 +28,7 @@ from ..primitives.put_file.named import need_present
 from ..primitives.put_file.node_files import read
 from ..primitives.put_file.put_args import PUT, CopyArgs
 from ..primitives.put_file.put_back import Find, LostFile, PutBack, Text, put_back
-from ..primitives.put_file.remade import RECREATE
+from ..primitives.put_file.remade import is_recreating
 from ..primitives.put_file.sources import adapted_copies, backup, copies, planned_text
 from ..registry import Refuse
 from ..runtime.runtime_plan import ConfigArgs
@@ -46,7 +45,7 @@ def apply(work: Work, step: Step) -> Iterator[StepResult]:
 
     Files that no node had are put on trial, unless they are for the next boot: nothing starts with those now.
     """
-    is_trial = RECREATE in names_in(step.consent) and not work.cluster_known().asks_next_boot
+    is_trial = is_recreating(step) and not work.cluster_known().asks_next_boot
     return put_back(work, step, ROWS[step.kind](step), put_on_trial if is_trial else None)
 
 

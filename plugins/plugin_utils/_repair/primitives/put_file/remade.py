@@ -10,11 +10,12 @@ from typing import NamedTuple
 
 from ...._diagnose.views.backups import describe_backup, saved, saved_file
 from ...._diagnose.views.leases import kubelet_version
-from ....model import Cluster, Node
+from ....model import Cluster, Node, Step
+from ...consents import names_in
 from ...file_change import FileChange, copy_of, new_text
 from ...registry import Refuse
 
-__all__ = ["RECREATE", "Remade", "first_source", "need_recreate", "planned_file"]
+__all__ = ["RECREATE", "Remade", "first_source", "is_recreating", "need_recreate", "planned_file"]
 
 RECREATE = "config.recreate"  # a consent
 
@@ -47,6 +48,11 @@ def need_recreate(cluster: Cluster, files: Mapping[str, Remade]) -> str:
             diff += [f"{path}:", *(f"+ {line}" for line in file.text.splitlines())] if file.text else []
         raise Refuse(reason, RECREATE, diff=tuple(diff), covers=list(files))
     return RECREATE
+
+
+def is_recreating(step: Step) -> bool:
+    """Tell whether the step makes a file again that no node has."""
+    return RECREATE in names_in(step.consent)
 
 
 def planned_file(path: str, text: str) -> FileChange:
