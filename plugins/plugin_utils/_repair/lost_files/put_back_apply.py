@@ -28,19 +28,25 @@ from ..primitives.put_file.named import need_present
 from ..primitives.put_file.node_files import read
 from ..primitives.put_file.put_args import PUT, CopyArgs
 from ..primitives.put_file.put_back import Find, LostFile, PutBack, Text, put_back
+from ..primitives.put_file.remade import is_recreating
 from ..primitives.put_file.sources import adapted_copies, backup, copies, planned_text
 from ..registry import Refuse
 from ..runtime.runtime_plan import ConfigArgs
 from ..step_report import StepResult
 from ..transfer.archived import archived_manifest
 from ..work import StepRefused, Work
+from .file_trial import put_on_trial
 
 __all__ = ["ROWS", "apply"]
 
 
 def apply(work: Work, step: Step) -> Iterator[StepResult]:
-    """Put back the files that the row of the step's kind lists."""
-    return put_back(work, step, ROWS[step.kind](step))
+    """Put back the files that the row of the step's kind lists.
+
+    Files that no node had are put on trial, unless they are for the next boot: nothing starts with those now.
+    """
+    is_trial = is_recreating(step) and not work.cluster_known().asks_next_boot
+    return put_back(work, step, ROWS[step.kind](step), put_on_trial if is_trial else None)
 
 
 def _units(step: Step[UnitArgs]) -> PutBack:

@@ -16,7 +16,6 @@ from .stalled_restart_plan import Restart, StalledArgs
 
 __all__ = ["apply"]
 
-_HELPS_WITHIN = 90  # seconds: a controller takes its lease, and a kubelet reports
 _RESTARTED = "stalled-restarts"  # the note of the parts that this run has restarted
 
 
@@ -37,7 +36,7 @@ def apply(work: Work, step: Step[StalledArgs]) -> Iterator[StepResult]:
         # Both controllers may lack a leader, so the next one does not wait for this test.
         if own == {"election"} and any("election" in later["tests"] for later in restarts[number:]):
             continue
-        wait(_HELPS_WITHIN, partial(_test_again, work, own, failing))
+        wait(max(STALLS[test].seconds for test in own), partial(_test_again, work, own, failing))
     if failing:
         parts = " and ".join(restart["title"] for restart in restarts)
         failures = " and ".join(STALLS[test].failure for test in sorted(failing))
@@ -50,8 +49,6 @@ def apply(work: Work, step: Step[StalledArgs]) -> Iterator[StepResult]:
 
 def _restart(work: Work, restart: Restart, title: str) -> Iterator[StepResult]:
     if "pods" in restart:
-        if restart["pods"]["what"] == "network":  # the new pod writes its CNI files again
-            yield work.outcome(work.pipe("network_keep.sh", {}, 60), title)
         yield from Replacer(work, restart["args"], restart["at"]).replace_all(restart["pods"])
         return
     if "quorum" in restart:
