@@ -28,9 +28,9 @@ def apply(work: Work, step: Step[PacketPathArgs]) -> Iterator[StepResult]:
     """Change the kernels, replace the pods that own what is left, and prove the result."""
     args = step.args
     acts = [_in_kernel(work, step.title, *each) for each in rows(work.store.run_id, args["changes"])]
-    acts += [
-        Act(partial(Replacer(work, each, each["master"]).replace_all, each["replaces"])) for each in args["restarts"]
-    ]
+    for restart in args["restarts"]:
+        replacer = Replacer(work, restart, restart["master"], restart["plugin_host"])
+        acts.append(Act(partial(replacer.replace_all, restart["replaces"])))
     ends = args["connections"]
     criterion = connections_work(work, ends, fails_no_more) if ends else health_tests_pass(work, args["functions"])
     part = on_trial(work, step, acts, replace(criterion, seconds=_PATIENCE)).part

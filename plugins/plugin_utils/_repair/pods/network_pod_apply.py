@@ -14,6 +14,5 @@ __all__ = ["apply"]
 
 
 def apply(work: Work, step: Step[NetworkPodArgs]) -> Iterator[StepResult]:
-    """Back up the node's CNI configuration, then replace the network plugin's pod through a master."""
-    yield work.outcome(work.pipe("network_keep.sh", {}, 60), step.title)
+    """Replace the network plugin's pod through a master."""
     yield from Replacer(work, step.args, step.args["master"]).replace_all(step.args["replaces"])

@@ -22,7 +22,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_g
     of_health_tests,
     standing,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_close_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo import trial_close_apply, trial_end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import (
     FileChange,
     changes_of,
@@ -64,7 +64,7 @@ def file(monkeypatch, tmp_path):
     path.write_text("old")
     criterion = Criterion(interrupt, goal=Goal(findings=(FAILURE.id,)))
     monkeypatch.setattr(network_revert_apply, "health_tests_pass", lambda *about: criterion)
-    for module in (trial, trial_close_apply):
+    for module in (trial, trial_end):
         monkeypatch.setattr(module, "wait", lambda seconds, attempt: attempt())
     change = planned("network_revert", {"path": str(path), "content": "new"}, "w1")
     with pytest.raises(KeyboardInterrupt):
