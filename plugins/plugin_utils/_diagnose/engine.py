@@ -46,7 +46,8 @@ _ORDER = """
     addons.addons network.addresses apiserver.apiserver health_tests.health_tests runtime.cgroup_driver
     network.connections
     controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
-    etcd.etcd_cluster apiserver.health_probes host.host kubelet.kubelet kubelet.kubelet_credential
+    etcd.etcd_cluster apiserver.health_probes host.space host.host host.forwarding host.file_systems host.units
+    kubelet.kubelet kubelet.kubelet_credential
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     fencing.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
@@ -223,6 +224,7 @@ def _finding(finding_type: FindingType, node: Node, found: Found) -> Finding:
         object=found.object,
         explains=found.explains,
         reason=found.reason,
+        fault=found.fault,
         values={name: (value,) if isinstance(value, str) else value for name, value in found.values.items()},
     )
 

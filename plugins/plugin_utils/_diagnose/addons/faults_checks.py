@@ -86,7 +86,7 @@ def _faults(node: Node, cluster: Cluster) -> Iterator[Verdict]:
 
     `addon.network_broken`: The network plugin keeps failing, or has a wrong object.
 
-    Repair: `object_change`, with consent.
+    Repair: `object_change`, with consent; `stalled_restart`, with consent, if the node gets no range for its pods.
 
     `addon.storage_broken`: A storage driver keeps failing, or has a wrong object.
 

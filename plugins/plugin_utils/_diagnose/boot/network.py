@@ -112,7 +112,7 @@ def _of_address(machine: Machine, files: InterfaceFiles, address: Address) -> It
     if is_scripted or machine.boot.is_container:
         return
     is_leased = _is_leased(machine, address)
-    own = files.files if is_leased else files.giving(address.address)
+    own = files.files if is_leased else files.giving(address.address, address.device)
     managers = [unit for unit in MANAGERS if is_leased or any(unit in file.managers for file in own)]
     active = [unit for unit in managers if machine.systemd.is_active(unit)]
     if any(_starts(machine, unit, own) for unit in active or managers):
@@ -127,7 +127,7 @@ def _of_address(machine: Machine, files: InterfaceFiles, address: Address) -> It
 
 def _of_lease(files: InterfaceFiles, address: Address) -> Difference:
     """Describe a leased address. If all files that ask for it are off, somebody has brought the interface up."""
-    asking = [file for file in files.files if {f"DEVICE={address.device}", "BOOTPROTO=dhcp"} <= file.lines]
+    asking = [file for file in files.files if {f"DEVICE={address.device}", "BOOTPROTO=dhcp"} <= set(file.lines)]
     if asking and all(file.is_off for file in asking):
         return Difference(_ADDRESS, f"{asking[0].path} does not bring {address.device} up at the boot", "unknown")
     summary = f"{address.address} is leased, and {address.device} may get another address"

@@ -27,11 +27,20 @@ EDITED = "/etc/containerd/config.toml"
 def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tmp_path):
     (tmp_path / "R1").mkdir()
     (tmp_path / "R1" / "journal").write_text(JOURNAL)
+    (tmp_path / "R1" / "written").write_text("".join(f"{x * 64}\t/etc/my files/config.toml\n" for x in "ab"))
     read = history.parse(probe_section(shell, f"{follow_up_script(tmp_path)}kr_own_changes {tmp_path}/*/journal"))
     assert read.own_changes == (
-        history.OwnChange(NOON, "R1", "config_revert", "/etc/my files/config.toml"),
-        history.OwnChange(NOON + 1, "R1", "config_revert", "/etc/old.conf"),
+        history.OwnChange(NOON, "R1", "config_revert", "/etc/my files/config.toml", "b" * 64),
+        history.OwnChange(NOON + 1, "R1", "config_revert", "/etc/old.conf", "missing"),
     )
+
+
+@pytest.mark.parametrize(("left", "is_ours"), [("a" * 64, True), ("b" * 64, False), ("missing", False), ("", True)])
+def test_an_edit_in_the_same_second_is_told_by_its_content(left, is_ours):
+    file = history.ConfigFile(EDITED, "toml", sha256="a" * 64, changed=NOON)
+    repair = history.OwnChange(NOON, "R1", "runtime_config", EDITED, left)
+    for files in ({"files": {"runtime": (file,)}}, {"host_files": (file,)}):
+        assert bool(history.History(**files, own_changes=(repair,)).by_whom(EDITED, NOON)) is is_ours
 
 
 def test_a_node_without_a_run_has_no_own_change(shell, tmp_path):
