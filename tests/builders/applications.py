@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import re
+import subprocess
 from dataclasses import replace
 from datetime import datetime, timezone
 from urllib.parse import parse_qs, urlsplit
@@ -15,9 +16,10 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.last_shutdown import ran_before
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import applications as facts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import gathering
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import Listed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import Listed, read_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from builders.captured import captured, changed
+from builders.sh_files import sh_file
 
 __all__ = [
     "DAY",
@@ -26,6 +28,7 @@ __all__ = [
     "Site",
     "between_crashes",
     "booted",
+    "condition",
     "crash_loop",
     "crashing",
     "ended",
@@ -37,12 +40,21 @@ __all__ = [
 HOUR, DAY = 3600, 86400
 NOW = int(captured("current", "healthy").now.timestamp())
 _LONG_AGO = 90 * DAY
-_VERSIONS = {"Job": "batch/v1", **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"), "apps/v1")}
+_VERSIONS = {
+    "Job": "batch/v1",
+    "CronJob": "batch/v1",
+    **dict.fromkeys(("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet"), "apps/v1"),
+}
 _PATH = re.compile(r"/(?:api|apis/[^/]+)/v1\w*(?:/namespaces/([^/]+))?/([^/]+)(?:/(.+))?")
 
 
 def _at(ago):
     return f"{datetime.fromtimestamp(NOW - ago, timezone.utc):%Y-%m-%dT%H:%M:%SZ}"
+
+
+def condition(kind, is_true, since=_LONG_AGO, reason="Some"):
+    """An entry of status.conditions."""
+    return {"type": kind, "status": str(is_true), "lastTransitionTime": _at(since), "reason": reason}
 
 
 def quiet_cluster():
@@ -115,7 +127,8 @@ class Site:
         self.objects = {}  # resource -> (cells, object)
         self.boots, self.starts, self.words = {}, {}, {}
         self.clocks = {}  # node -> what its clock showed at the boot
-        self.asked, self.failing = [], ""
+        self.asked, self.failing, self.failure = [], "", 403
+        self.sent = ""  # the states that have left the node
 
     def add(self, resource, name, cells=(), **fields):
         """Any object, by NAMESPACE/NAME or NAME."""
@@ -144,8 +157,7 @@ class Site:
             writes.append(_write(more["restarted"], {"f:template": {"f:metadata": {"f:annotations": {}}}}))
         revision = {"creationTimestamp": _at(more.get("restarted", changed)), "labels": {"app": own}}
         revision["ownerReferences"] = _owned_by(f"{kind}/{own}")
-        if kind == "Deployment":
-            revision["labels"]["pod-template-hash"] = "5d4"
+        revision["labels"]["pod-template-hash" if kind == "Deployment" else "controller-revision-hash"] = "5d4"
         self.add("replicasets" if kind == "Deployment" else "controllerrevisions", f"{name}-5d4", metadata=revision)
         conditions = []
         if "overdue" in more:
@@ -155,6 +167,7 @@ class Site:
         if refused := more.get("refused"):
             conditions.append({"type": "ReplicaFailure", "status": "True", "message": refused})
         about = {"creationTimestamp": _at(more.get("created", max(changed, _LONG_AGO))), "managedFields": writes}
+        about |= {"ownerReferences": _owned_by(more["owner"])} if "owner" in more else {}
         self.add(
             f"{kind.lower()}s",
             name,
@@ -173,11 +186,40 @@ class Site:
             self.pod(pod_name, owner=owner, image=f"{own}:1", **{"created": changed, **pod, "about": about})
         return self
 
-    def controller(self, resource, name, created=_LONG_AGO, owner=None, cells=()):
-        """An object that owns pods."""
+    def controller(self, resource, name, created=_LONG_AGO, owner=None, cells=(), **fields):
+        """An object that owns pods, or that a controller keeps."""
         about = {"creationTimestamp": _at(created), **({"ownerReferences": _owned_by(owner)} if owner else {})}
-        self.add(resource, name, cells, metadata=about)
+        self.add(resource, name, cells, metadata=about, **fields)
         return self
+
+    def custom(self, kind, name, spec, keeps="persistentvolumeclaims", created=_LONG_AGO, owner=None, **status):
+        """A custom resource with its definition, and with an object of the resource `keeps` that it owns."""
+        resource = f"{kind.lower()}s"
+        if resource not in self.objects:
+            self.add("customresourcedefinitions", f"{resource}.example.org")
+        if keeps:
+            self.controller(keeps, f"{name}-kept", created, f"{kind}/{name.partition('/')[2]}")
+        fields = {"apiVersion": "example.org/v1", "kind": kind, "spec": spec, "status": status}
+        return self.controller(resource, name, created, owner, **fields)
+
+    def job(self, name, *pods, started, failed=None, done=False, owner=None, suspend=False):
+        """A Job with these pods. failed: when it has failed for good."""
+        own = name.partition("/")[2]
+        conditions = [condition("Failed", True, failed, "BackoffLimitExceeded")] if failed else []
+        conditions += [condition("Complete", True, started - 5)] if done else []
+        status = {"conditions": conditions, "startTime": _at(started), "successful": str(int(done))}
+        fields = {"apiVersion": "batch/v1", "spec": {"suspend": suspend}, "status": status}
+        self.controller("jobs", name, started, owner, ["Some", f"{int(done)}/1", "5s", "9d"], **fields)
+        for number, pod in enumerate(pods):
+            self.pod(f"{name}-{number}", owner=f"Job/{own}", about={"labels": {"job-name": own}}, **pod)
+        return self
+
+    def cron_job(self, name, schedule="0 3 * * *", created=_LONG_AGO, suspend=False, active=False, **times):
+        """A CronJob. times: when it was last `scheduled`, and has last `succeeded`."""
+        keys = {"scheduled": "lastScheduleTime", "succeeded": "lastSuccessfulTime"}
+        status = {keys[word]: _at(ago) for word, ago in times.items()} | {"active": [{"name": "run"}] * active}
+        spec = {"schedule": schedule, "suspend": suspend}
+        return self.controller("cronjobs", name, created, apiVersion="batch/v1", spec=spec, status=status)
 
     def replica_set(self, name, ready, wanted, **more):
         """A ReplicaSet that has no Deployment."""
@@ -239,7 +281,7 @@ class Site:
         """What pod_reads.sh makes of that answer."""
         self.asked.append(path)
         if self.failing and self.failing in path:
-            return Listed(403)
+            return Listed(self.failure)
         rows = []
         for row in json.loads(self.table(path))["rows"]:
             about = (row["object"] or {}).get("metadata", {})
@@ -249,6 +291,22 @@ class Site:
             rows.append({"cells": row["cells"], **short, **({"type": "Completed"} if "conditions" in row else {})})
         return Listed(200, tuple(map(json.dumps, rows)))
 
+    def states(self, paths):
+        """What the real filter of a node makes of the answers."""
+        self.asked += paths
+        lines = []
+        for path in paths:
+            if self.failing and self.failing in path:
+                lines.append(f"@code={self.failure}")
+            elif path == "/apis/example.org":
+                lines += ['{"kind":"APIGroup","versions":[{"groupVersion":"example.org/v1"}]}', "@code=200"]
+            else:
+                is_custom = "example.org" in path  # the API server sorts the keys of such an object
+                rows = json.loads(self.table(path))["rows"]
+                lines += [*(json.dumps(row, sort_keys=is_custom, separators=(",", ":")) for row in rows), "@code=200"]
+        self.sent += (text := _filtered("\n".join(lines)))
+        return read_lists(text, len(paths))
+
     def read(self, cluster=None, **settings):
         """The cluster with these applications, and with these of the operator's variables."""
         cluster = cluster or quiet_cluster()
@@ -257,7 +315,9 @@ class Site:
             name.rpartition("/")[2] for name in (*required.required_workloads(cluster.settings), *ran_before(cluster))
         }
         asked = question.question_about(cluster, names)
-        found = gathering.gather(gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes), asked)
+        found = gathering.gather(
+            gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes, self.states), asked
+        )
         first = [facts.Boot(NOW - _LONG_AGO)]
         nodes = {
             node.name: facts.NodeRuns("", tuple(self.boots.get(node.name, first)), self.starts, self.words)
@@ -271,6 +331,11 @@ class Site:
         self.asked += paths
         readable = (path for path in paths if not (self.failing and self.failing in path))
         return {path: [whole for __, whole in self.selected(path)] for path in readable}
+
+
+def _filtered(text):
+    script = "\n".join((*(sh_file(name).read_text() for name in ("fields.sh", "workload_states.sh")), "kr_states"))
+    return subprocess.run(["sh", "-c", script], input=text, capture_output=True, text=True, check=True).stdout
 
 
 def _write(ago, fields):

@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from .._typed.values import role
 from ..model import Cluster, Finding, Judgement
-from .applications.required import URLS, WORKLOADS
+from .applications.required import URLS, WORKLOADS, stands_for
 from .common.checklist import CHECKS
 from .common.health_tests import SYMPTOMS, broken_by
 from .engine import load
@@ -79,8 +79,8 @@ def _marked(finding: Finding, entries: Iterable[Acceptance], cluster: Cluster) -
 
 
 def _names(entry: Acceptance, finding: Finding, cluster: Cluster) -> bool:
-    host, spellings = finding.host, (finding.object, finding.object.partition("/")[2])
-    if "workloads" in entry and set(spellings).isdisjoint(entry["workloads"]):
+    host = finding.host
+    if "workloads" in entry and not any(stands_for(name, finding.object) for name in entry["workloads"]):
         return False
     roles = (group for node in (*cluster.hosts, *cluster.unseen) if node.name == host for group in node.groups)
     names = {node.name for node in (*cluster.hosts, *cluster.unseen)}

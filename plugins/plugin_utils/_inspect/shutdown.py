@@ -18,7 +18,7 @@ RUNNING = "/run/kuberevive/shutdown"
 
 @dataclass(frozen=True)
 class Ran:
-    """A Deployment, StatefulSet or DaemonSet that had a ready pod."""
+    """A workload that had a ready pod."""
 
     kind: str
     # NAMESPACE/NAME

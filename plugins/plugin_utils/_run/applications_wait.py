@@ -7,6 +7,7 @@ from sys import maxsize
 
 from .._diagnose.applications.accounts import Account, accounts
 from .._diagnose.applications.following import CODES
+from .._diagnose.applications.job_failures import next_run_by
 from .._diagnose.applications.outages import has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
 from .._diagnose.applications.wording import state_of, title_of
@@ -52,6 +53,10 @@ class ApplicationsWait:
             if now < until and due < deadline:
                 state = "is in back-off" if due else f"is not ready ({state_of(account, cluster)})"
                 return f"{title_of(account.workload)} {state}"
+        named = {finding.object for finding in judgement.findings}
+        for job in cluster.applications.jobs if cluster.applications else ():
+            if job.object in named and now < next_run_by(job, cluster, changed):
+                return f"{job.kind} {job.name} has not succeeded yet"
         failing = next((url for url, error in cluster.urls.items() if error), "")
         return f"{failing} does not answer" if failing and now < changed + _ROUTED else ""
 

@@ -31,7 +31,7 @@ def public_names(cluster: Cluster) -> str:
 
 def started_pods(facts: Applications) -> list[Pod]:
     """Return the pods that may have a log, and whose nodes have answered."""
-    pods = (pod for workload in facts.workloads for pod in workload.pods)
+    pods = facts.pods
     answered = {node for node, runs in facts.nodes.items() if not runs.unread}
     return [pod for pod in pods if pod.node in answered and any(c.running_since or c.ending for c in pod.containers)]
 
@@ -42,6 +42,7 @@ def unread_pods(cluster: Cluster, findings: Iterable[Finding]) -> list[Pod]:
     critical = [finding for finding in findings if finding.severity == "critical"]
     named = {name for finding in critical for name in (finding.object, *finding.explains)}
     named |= {pod.name for workload in facts.workloads if workload.object in named for pod in workload.pods}
+    named |= {pod.name for job in facts.jobs if job.object in named for pod in job.pods}
     rejected = set(cluster.stored_tokens.rejected)
     wanted = (pod for pod in started_pods(facts) if pod.name in named or rejected.intersection(pod.secrets))
     return [pod for pod in wanted if _log_names(pod)[0] not in facts.nodes[pod.node].words]

@@ -6,16 +6,18 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
 from ..._inspect.applications.applications import Applications, Pod, Workload
+from ..._inspect.applications.tables import BUILT_IN
 from ...model import Cluster, Node, once
 from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
 from .excuses import HOUR, Failure, excuse_for, outage_during, outage_not_ruled_out
+from .handover import is_handing_over
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
-from .outages import DAY, has_had_outage, kubelet_started
-from .recorded import last_boot, recorded
+from .outages import DAY, has_had_outage, kubelet_started, outages
+from .recorded import dated_outages, last_boot, recorded
 from .silence import host_of, silent_nodes
 from .start_order import is_deadlocked, waiting_for_peer
 
@@ -69,6 +71,7 @@ def accounts(cluster: Cluster) -> dict[str, Account]:
     facts = cluster.applications or Applications()
     down = (workload for workload in facts.workloads if not workload.runs)
     found = (_with_shutdown(_account(workload, facts, cluster), cluster) for workload in down)
+    found = (_unless_handing_over(account, facts, cluster) for account in found)
     left = (account for account in found if not _is_finished(account))
     past = int(cluster.now.timestamp()) - 1  # the clock of a node may be ahead
     return {account.workload.object: replace(account, since=min(account.since, past)) for account in left}
@@ -105,9 +108,9 @@ def _rank(account: Account) -> tuple[int, ...]:
 
 
 def _is_finished(account: Account) -> bool:
-    """Tell whether the workload only has tasks of a controller, which have ended by themselves and in no outage."""
+    """Tell whether a controller has stopped, or only has tasks that have ended by themselves, and in no outage."""
     pods = account.workload.pods
-    is_over = bool(pods) and all(pod.owner and _has_ended_by_itself(pod) for pod in pods)
+    is_over = account.workload.has_stopped or (bool(pods) and all(p.owner and _has_ended_by_itself(p) for p in pods))
     return is_over and account.workload.kind != "Pod" and not account.is_finding
 
 
@@ -141,6 +144,13 @@ def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     return account if account.outage or was_down or is_later else blamed
 
 
+def _unless_handing_over(account: Account, facts: Applications, cluster: Cluster) -> Account:
+    """Blame no outage for a switchover, unless this run has seen the workload down."""
+    if is_handing_over(account.workload, cluster) and not _seen_before(account.workload, facts):
+        return replace(account, outage="", suspect="")
+    return account
+
+
 def _doubt(why: str, cluster: Cluster) -> str:
     """Return the reason if the cluster has had an outage within a day, or else ""."""
     return why if has_had_outage(cluster, DAY) else ""
@@ -148,12 +158,17 @@ def _doubt(why: str, cluster: Cluster) -> str:
 
 def _without_pod(workload: Workload, facts: Applications, cluster: Cluster) -> Account:
     """Account for a workload whose controller has not created all pods."""
+    if workload.has_stopped:  # on purpose, unless that was in an outage
+        since = workload.unavailable_since
+        during = (outage.name for outage in dated_outages(cluster) if outage.began <= since <= outage.ended)
+        return Account(workload, None, since, outage=next(during, ""))
     event = next(iter(workload.events), None)
     last_try = event.last if event else 0
     failure = Failure(_short_since(workload, cluster) or last_try, created=workload.created, changed=workload.changed)
     outage = outage_during(failure, cluster) or _seen_before(workload, facts)
     account = Account(workload, None, failure.since, LastError(event.message if event else ""), outage)
-    is_status_behind = bool(workload.ready_on) and event is None
+    admits_a_lack = workload.kind not in BUILT_IN and bool(workload.unavailable_since)
+    is_status_behind = bool(workload.ready_on) and event is None and not admits_a_lack
     return account if is_status_behind else _judged(account, failure, cluster)
 
 
@@ -280,11 +295,15 @@ def _older_sign(pod: Pod, workload: Workload, cluster: Cluster) -> int:
 
 
 def _short_since(workload: Workload, cluster: Cluster) -> int:
-    """Return since when a Deployment has been as badly off as now, by its conditions; otherwise 0.
+    """Return since when a workload has been as badly off as now, by its conditions; otherwise 0.
 
     One with several replicas and no ready pod may have had some until an outage, although it was called unavailable.
+    An operator may call its workload unready while all pods serve, so its time proves no older failure either.
     """
     since = workload.unavailable_since
+    if workload.kind not in BUILT_IN and has_had_outage(cluster, DAY):
+        is_near = outage_not_ruled_out(Failure(since), cluster, of_the_last_day=False)
+        return since if is_near or all(outage.began < since for outage in outages(cluster)) else 0
     if workload.wanted == 1 or workload.ready or not has_had_outage(cluster, DAY):
         return since
     return since if outage_during(Failure(since), cluster) else 0

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from urllib.parse import urlsplit
 
-from ..._inspect.applications.applications import Applications, Workload
+from ..._inspect.applications.applications import Applications, Job, Workload
 from ...model import Cluster, Node
 from ..common.advice import READ_ERROR_AND_EVENTS, Advice
 from ..common.checklist import CouldNotTell, FindingType, Found, NotApplicable, Ok, Verdict, check
@@ -15,9 +15,12 @@ from ..common.failure_rules import first_of
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
+from .handover import is_handing_over
+from .job_failures import evidence_of, failure_of, next_run_by
+from .outages import DAY, has_had_outage
 from .progress import next_try, worth_waiting_until
 from .recorded import recorded
-from .required import WORKLOADS, is_named, required_workloads
+from .required import WORKLOADS, is_named, required_jobs, required_workloads, stands_for
 from .silence import silent_nodes, why_stale
 from .start_order import WAY_OUT
 from .wording import how_many, since_when, state_of, time_of, title_of
@@ -71,13 +74,17 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     down = [account for account in judged if account.is_finding]
     yield from (_found(account, cluster) for account in down)
     wanted = {workload.object for workload in facts.workloads if workload.wanted}
+    without_pod = {account.workload.name for account in down if not account.workload.pods}  # a VM and its instance
     for name, ran in recorded(cluster).items():
-        if name not in wanted:
+        if name not in wanted and not (ran.api_version and ran.name in without_pod):
             summary = f"{ran.kind} {ran.name} ran before the shutdown, and is now gone or scaled to zero"
             yield Found("warning", summary, about=ran.name, object=name)
     if doubted := [account for account in judged if account.doubt and account not in down]:
         names = briefly([title_of(account.workload) for account in doubted])
         yield CouldNotTell(f"{names} may be down since an outage: {doubted[0].doubt}", vital=_UNKNOWN)
+    elif facts.unknown and has_had_outage(cluster, DAY):
+        why = next(iter(facts.unknown.values()))
+        yield CouldNotTell(f"{briefly(list(facts.unknown))} may be down since an outage: {why}", vital=_UNKNOWN)
     elif not down:
         yield Ok()
 
@@ -146,7 +153,7 @@ def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
 )
 def _required(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A workload in [`kuberevive_required_workloads`](applications.md#what-must-work) does not run or does not exist,
-    whoever is at fault.
+    whoever is at fault. Or such a CronJob is suspended, or its last run has not succeeded.
 
     Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
     """
@@ -160,29 +167,62 @@ def _required(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield from found or [Ok()]
 
 
-def _failures(name: str, facts: Applications, cluster: Cluster) -> Iterator[Found]:
+def _failures(name: str, facts: Applications, cluster: Cluster) -> Iterator[Verdict]:
     """Yield a finding for each workload with this name that does not work, or one if there is none."""
     code, named = "workload.required_down", [workload for workload in facts.workloads if is_named(workload, name)]
-    if not named:
-        alike = [w.object for w in facts.workloads if w.name.rpartition("/")[2] == name.rpartition("/")[2]]
-        hint = f"the cluster has {briefly(alike)}" if alike else f"create it again, or correct {WORKLOADS}"
-        summary = f"the required workload {name} does not exist"
-        yield Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary)
+    jobs = required_jobs(cluster).get(name, [])
+    if not named and not jobs:
+        yield _absent(name, facts)
+    yield from filter(None, (_job_failure(job, cluster) for job in jobs))
     for workload in named:
         account = accounts(cluster).get(workload.object)
-        if not workload.wanted:
-            summary = f"the required {title_of(workload)} wants no pod: it is scaled to zero, or selects no node"
-            yield Found("critical", summary, about=workload.name, object=workload.object, reason=summary)
-        elif account is not None and not _rolls_out(account, cluster):
+        if account is not None and not _rolls_out(account, cluster):
             found = _found(account, cluster)
             yield replace(found, code=code, summary=f"the required {found.summary}")
+        elif not workload.wanted or (account is None and not any(other.runs for other in named)):
+            why = "wants no pod: it is switched off, scaled to zero, or selects no node"
+            summary = f"the required {title_of(workload)} {'has ended' if workload.wanted else why}"
+            yield Found("critical", summary, about=workload.name, object=workload.object, reason=summary)
+
+
+def _absent(name: str, facts: Applications) -> Verdict:
+    """Say that no workload has this name, unless what may have it is unread."""
+    why = next((why for unknown, why in facts.unknown.items() if stands_for(name, unknown)), "")
+    may_be_job = name.count("/") == 1 or name.startswith(("job/", "cronjob/"))
+    if why := why or (facts.jobs_unread if may_be_job else ""):
+        return CouldNotTell(f"it is unknown whether the required {name} works: {why}", vital=f"{WORKLOADS} has it")
+    alike = [w.object for w in facts.workloads if w.name.rpartition("/")[2] == name.rpartition("/")[2]]
+    hint = f"the cluster has {briefly(alike)}" if alike else f"create it again, or correct {WORKLOADS}"
+    if not alike and name.count("/") == 1:
+        hint += "; a custom resource may need its kind, as in cluster/NAMESPACE/NAME"
+    summary = f"the required workload {name} does not exist"
+    return Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary)
+
+
+def _job_failure(job: Job, cluster: Cluster) -> Found | None:
+    failure = failure_of(job, cluster)
+    if not failure and not job.is_suspended:
+        return None
+    summary = f"the required {job.kind} {job.name} " + ("is suspended" if job.is_suspended else f"fails: {failure}")
+    return Found(
+        "critical",
+        summary,
+        (f"{job.name}: {'; '.join(evidence_of(job, cluster))}",),
+        settling=next_run_by(job, cluster) > cluster.now.timestamp(),
+        about=job.name,
+        object=job.object,
+        reason=summary,
+    )
 
 
 def _rolls_out(account: Account, cluster: Cluster) -> bool:
-    """Tell whether the workload serves while further pods are on their way, without an outage or an error."""
-    is_starting = worth_waiting_until(account, cluster) > cluster.now.timestamp() and not account.error.ending
+    """Tell whether the workload serves while further pods come or go, without an outage or an error."""
+    workload, now = account.workload, cluster.now.timestamp()
+    is_starting = worth_waiting_until(account, cluster) > now and not account.error.ending
     has_error = account.error.text and not (account.pod and account.pod.status == "Running")
-    return account.workload.ready > 0 and account.is_unrelated and is_starting and not has_error
+    is_leaving = bool(workload.pods) and all(pod.deleted > now for pod in workload.pods)
+    is_in_order = (is_starting and not has_error) or is_leaving or is_handing_over(workload, cluster)
+    return workload.ready > 0 and account.is_unrelated and is_in_order
 
 
 @check(

@@ -6,13 +6,15 @@ from collections.abc import Collection, Iterator
 
 from ..._inspect.applications.gathering import Question
 from ...model import Cluster
-from .outages import kubelet_started
-from .recorded import recorded_owners
+from .outages import DAY, kubelet_started, outages
+from .recorded import dated_outages, recorded_owners
+from .required import required_workloads
 from .silence import host_of, off_on_purpose, silent_nodes
 
 __all__ = ["question_about"]
 
 _ADOPTED = 15  # seconds after its start within which a kubelet finds the containers that a boot has ended
+_STARTED = 300  # seconds after the start of a kubelet in which the outage of its node may last
 
 
 def question_about(cluster: Cluster, names: Collection[str] | None) -> Question:
@@ -20,7 +22,27 @@ def question_about(cluster: Cluster, names: Collection[str] | None) -> Question:
     ran, now = recorded_owners(cluster), int(cluster.now.timestamp())
     if names is not None:
         names = {*names, *(one.name.partition("/")[2] for one in ran)}
-    return Question(silent_nodes(cluster), off_on_purpose(cluster), names, dict(_restarted(cluster)), now, ran)
+    return Question(
+        silent_nodes(cluster),
+        off_on_purpose(cluster),
+        names,
+        dict(_restarted(cluster)),
+        now,
+        ran,
+        required_workloads(cluster.settings),
+        _outages_between(cluster, now),
+    )
+
+
+def _outages_between(cluster: Cluster, now: int) -> tuple[int, int]:
+    """Return when the outages of the last day may have begun, and when the last of all has ended.
+
+    The boots are not known yet, but a kubelet has started after each.
+    """
+    known = (*dated_outages(cluster), *outages(cluster))
+    earliest = min((now - DAY, *(outage.began for outage in known if outage.ended > now - DAY)))
+    started = max(map(kubelet_started, cluster.nodes), default=0)
+    return earliest, max((started + _STARTED, *(outage.ended for outage in known)))
 
 
 def _restarted(cluster: Cluster) -> Iterator[tuple[str, int]]:

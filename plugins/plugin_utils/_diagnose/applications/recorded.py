@@ -8,12 +8,13 @@ from ..._inspect.applications.tables import BUILT_IN, Owner
 from ..._inspect.shutdown import Ran
 from ...model import Cluster, once
 from ..views.last_shutdown import last_shutdown, ran_before
-from .outages import DAY
+from .outages import DAY, Outage, outages
 
-__all__ = ["last_boot", "recorded", "recorded_owners"]
+__all__ = ["dated_outages", "last_boot", "recorded", "recorded_owners"]
 
-# The record lists the built-in workloads themselves, a ReplicaSet says how many pods it wants, and a Job ends.
+# The record lists the built-in workloads and those of ReplicaSets themselves, and a Job ends.
 _KNOWN_OTHERWISE = (*BUILT_IN, "ReplicaSet", "Job", "Node")
+_RESUMED = 300  # seconds after the last boot in which controllers notice what a shutdown has ended
 
 
 @once
@@ -47,6 +48,15 @@ def recorded_owners(cluster: Cluster) -> list[Ran]:
         Ran(owner.kind, f"{space}/{owner.name}", count, count, owner.api_version)
         for (space, owner), count in counts.items()
     ]
+
+
+@once
+def dated_outages(cluster: Cluster) -> tuple[Outage, ...]:
+    """Return the last shutdown, and the other outages whose beginning is known."""
+    dated = tuple(outage for outage in outages(cluster) if outage.is_dated)
+    if (stop := last_shutdown(cluster)) is None:
+        return dated
+    return (Outage(int(stop.began.timestamp()), int(last_boot(cluster)) + _RESUMED, "the shutdown"), *dated)
 
 
 def last_boot(cluster: Cluster) -> float:

@@ -38,6 +38,8 @@ def since_when(account: Account, cluster: Cluster) -> str:
 def state_of(account: Account, cluster: Cluster) -> str:
     """Return the state of the workload's pod and its place, mostly in the words of kubectl."""
     workload, pod = account.workload, account.pod
+    if workload.has_stopped:
+        return "it is stopped, and nothing starts it"
     if pod is None:
         is_short = workload.ready + len(workload.unready_on) < workload.wanted
         lack = "pods are not created" if is_short else "its pods do not count as ready yet"

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ...codec import OPTIONAL
 from ..text.logs import Line
 
 __all__ = [
+    "STARTING",
     "Applications",
     "Attachment",
     "Boot",
@@ -14,11 +16,14 @@ __all__ = [
     "Container",
     "Ending",
     "Event",
+    "Job",
     "NodeRuns",
     "Pod",
     "Volume",
     "Workload",
 ]
+
+STARTING = 300  # seconds in which a CronJob creates a run, and its pod starts
 
 
 @dataclass(frozen=True)
@@ -107,7 +112,7 @@ class Pod:
 
 @dataclass(frozen=True)
 class Workload:
-    """A Deployment, StatefulSet or DaemonSet, or the pods of any other controller but a Job, or a bare pod."""
+    """A Deployment, StatefulSet or DaemonSet, or any other controller but a Job, or a bare pod."""
 
     # Deployment | StatefulSet | DaemonSet | Pod, or the kind of another controller
     kind: str
@@ -122,7 +127,7 @@ class Workload:
     created: int = 0
     # When its newest template was written; 0 if that may only be a restart.
     changed: int = 0
-    # Since when a Deployment has had too few available pods.
+    # Since when a Deployment has had too few available pods, or a controller that lacks pods has not been ready.
     unavailable_since: int = 0
     # A few of its pods that are not ready.
     pods: tuple[Pod, ...] = ()
@@ -135,6 +140,10 @@ class Workload:
     # The names of the pods that a StatefulSet with OrderedReady has not created, and the claims for the first of them.
     held_back: tuple[str, ...] = ()
     held_back_claims: tuple[str, ...] = ()
+    # The controller has no pod and says that it is stopped, but nothing in its specification asks for that.
+    has_stopped: bool = field(default=False, metadata=OPTIONAL)
+    # The objects of the required controllers above it.
+    controllers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
 
     @property
     def object(self) -> str:
@@ -145,6 +154,41 @@ class Workload:
     def runs(self) -> bool:
         """Tell whether the workload has all the ready pods that it wants."""
         return self.ready >= self.wanted
+
+
+@dataclass(frozen=True)
+class Job:
+    """A Job that belongs to no CronJob, or a CronJob."""
+
+    # Job | CronJob
+    kind: str
+    # NAMESPACE/NAME
+    name: str
+    created: int = 0
+    # The name of the Job that has not succeeded: the Job itself, or a run of the CronJob since its last success.
+    # Empty if there is none, or if that run is not kept.
+    run: str = ""
+    # When that run began, and when and why it has failed for good, such as BackoffLimitExceeded.
+    started: int = 0
+    failed: int = 0
+    reason: str = ""
+    # The first and the last of its pods that have not succeeded.
+    pods: tuple[Pod, ...] = ()
+    # Of a CronJob: the most seconds between two runs, and its last run and success. One that runs is scheduled now.
+    pause: int = 0
+    scheduled: int = 0
+    succeeded: int = 0
+    is_suspended: bool = False
+
+    @property
+    def object(self) -> str:
+        """Return kind/NAMESPACE/NAME, by which findings and the operator name it."""
+        return f"{self.kind.lower()}/{self.name}"
+
+    def is_overdue(self, now: int, since: int = 0) -> bool:
+        """Tell whether a CronJob should have had a run by now. The time before `since` does not count."""
+        last = max(self.scheduled, self.succeeded, self.created, since)
+        return bool(self.pause) and last + self.pause + STARTING < now
 
 
 @dataclass(frozen=True)
@@ -232,3 +276,14 @@ class Applications:
     down_before: dict[str, int] = field(default_factory=dict)
     # When the API servers failed, if this run has seen that and could date it, and since when it has seen one work.
     api_away: tuple[int, int] = (0, 0)
+    # The Jobs and CronJobs that may have suffered from an outage, and the required ones. Or why they are unknown.
+    jobs: tuple[Job, ...] = field(default=(), metadata=OPTIONAL)
+    jobs_unread: str = field(default="", metadata=OPTIONAL)
+    # The object of a controller without a pod -> why it is unknown whether that controller works.
+    unknown: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
+
+    @property
+    def pods(self) -> list[Pod]:
+        """Return all pods that were read, also those of Jobs."""
+        of_workloads = [pod for workload in self.workloads for pod in workload.pods]
+        return [*of_workloads, *(pod for job in self.jobs for pod in job.pods)]

@@ -1,4 +1,4 @@
-"""The question about the workloads, and the two ways to ask the API server."""
+"""The question about the workloads, and the ways to ask the API server."""
 
 from __future__ import annotations
 
@@ -30,6 +30,15 @@ class Question:
     now: int = 0
     # The bare pods, and the controllers of other kinds than Kubernetes' own, that ran until a recent shutdown.
     ran: Collection[Ran] = ()
+    # The workloads that the operator requires, as kind/NAMESPACE/NAME or NAMESPACE/NAME.
+    required: Collection[str] = ()
+    # The times between which a recent outage may have been.
+    outages_between: tuple[int, int] = (0, 0)
+
+    def may_be_in_outage(self, time: int) -> bool:
+        """Tell whether the nodes have to be asked if this time lies in an outage."""
+        earliest, latest = self.outages_between
+        return earliest < time < latest
 
 
 class Unread(Exception):
@@ -38,21 +47,30 @@ class Unread(Exception):
 
 @dataclass(frozen=True)
 class Api:
-    """The two ways to ask the API server. Neither is called without a path."""
+    """The ways to ask the API server. None is called without a path."""
 
     # Returns a table for each path.
     tables: Callable[[Sequence[str]], list[Listed]]
     # Maps each path that could be read to its whole objects; to none if the object does not exist.
     objects: Callable[[Sequence[str]], Objects]
+    # Returns the states of the objects for each path; see states.py.
+    states: Callable[[Sequence[str]], list[Listed]]
     _read: dict[str, Sequence[ApiObject]] = field(default_factory=dict)
+    _states: dict[str, Listed] = field(default_factory=dict)
 
     def rows(self, wanted: Sequence[tuple[str, str]]) -> list[list[Row]]:
         """Return the rows of each kind and path, or raise Unread."""
-        lists = self._lists(wanted)
-        if why := why_unread(lists.values()):
+        return self.rows_and_tables(wanted, ())[0]
+
+    def rows_and_tables(
+        self, wanted: Sequence[tuple[str, str]], further: Sequence[str]
+    ) -> tuple[list[list[Row]], list[Listed]]:
+        """Return the same, and the tables of further paths, which may be unread."""
+        lists = self._lists([*wanted, *(("", path) for path in further)])
+        if why := why_unread(lists[path] for __, path in wanted):
             raise Unread(why)
         parsed = {path: list(rows_of(kind, lists[path])) for kind, path in dict.fromkeys(wanted)}
-        return [parsed[path] for __, path in wanted]
+        return [parsed[path] for __, path in wanted], [lists[path] for path in further]
 
     def readable_rows(self, wanted: Sequence[tuple[str, str]]) -> dict[str, list[Row]]:
         """Map each path that could be read to its rows."""
@@ -64,6 +82,16 @@ class Api:
         if new := [path for path in dict.fromkeys(paths) if path not in self._read]:
             self._read.update(self.objects(new))
         return self._read
+
+    def state_lists(self, paths: Iterable[str]) -> Mapping[str, Listed]:
+        """Return the lists of states of these paths, and of all earlier ones. No path is read twice."""
+        if new := [path for path in dict.fromkeys(paths) if path not in self._states]:
+            self._states.update(zip(new, self.states(new), strict=False))
+        return self._states
+
+    def has_states(self, path: str) -> bool:
+        """Tell whether that list of states has been asked for."""
+        return path in self._states
 
     def _lists(self, wanted: Sequence[tuple[str, str]]) -> dict[str, Listed]:
         paths = list(dict.fromkeys(path for __, path in wanted))

@@ -22,7 +22,7 @@ _PROBATION = 600  # seconds of a run after which the kubelet forgets the earlier
 
 def counted(row: Row) -> Workload:
     """Return the workload with only the numbers of its row."""
-    return Workload(row.kind, row.full_name, row.ready, row.wanted)
+    return Workload(row.kind, row.full_name, row.ready, row.wanted, has_stopped=row.has_stopped)
 
 
 def is_ready(pod: Row, question: Question) -> bool:
@@ -163,7 +163,7 @@ def _detailed(workload: Workload, row: Row, chosen: Sequence[Row], wholes: Objec
         is_examined=True,
         created=row.created if row.is_built_in else row.born,
         changed=_changed(whole, row.revisions),
-        unavailable_since=objects.unavailable_since(whole) if is_deployment else 0,
+        unavailable_since=objects.unavailable_since(whole) if is_deployment else row.unready_since,
         pods=tuple(pod for pod in pods if pod.unready_since or pod.phase != "Running" or pod.node in nodes),
         events=objects.failures_of(whole) if is_deployment else (),
         held_back=held_back,

@@ -7,12 +7,16 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..health_tests.questions import CANARY
+from ..lists import why_unread
 from . import objects, tables
 from .applications import Applications
 from .asking import EXAMINED, Api, Question, Unread
+from .controllers import keepers_of, other_controllers, worth_reading
 from .examining import counted, examined, is_ready, pod_facts
+from .jobs import JOB_TABLES, job_paths, jobs_of
+from .lookup import paths_of
 from .owners import other_workloads, unexplained
-from .tables import BUILT_IN, OVERVIEW, Row
+from .tables import BUILT_IN, KEPT, OVERVIEW, Row
 
 __all__ = ["Api", "Question", "gather"]
 
@@ -30,7 +34,9 @@ def gather(api: Api, question: Question) -> Applications:
 
 
 def _gathered(api: Api, question: Question) -> Applications:
-    listed = api.rows([*OVERVIEW, *(("Pod", path) for path in tables.on_nodes(question.silent))])
+    of_silent_nodes = (("Pod", path) for path in tables.on_nodes(question.silent))
+    listed, further = api.rows_and_tables([*OVERVIEW, *of_silent_nodes], [*KEPT, *JOB_TABLES])
+    kept_tables, job_tables = further[: len(KEPT)], further[len(KEPT) :]
     *of_kinds, sets, unlabelled, stopped, of_revisions, of_hashes = listed[: len(OVERVIEW)]
     built_in = [row for rows in of_kinds for row in rows if _is_application(row)]
     stranded = (pod for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in question.silent)
@@ -39,7 +45,14 @@ def _gathered(api: Api, question: Question) -> Applications:
     doubted = {pod.workload for pod in (*stranded, *crashed)}
 
     loose = _loose_pods(api, built_in, [*unlabelled, *stopped], [*of_revisions, *of_hashes])
-    others = other_workloads(api, loose, sets, question)
+    keepers = keepers_of((row for table in kept_tables for row in tables.rows_of("", table)), loose)
+    asked, of_jobs = worth_reading(keepers, loose, question), job_paths(job_tables, question)
+    api.state_lists([*of_jobs, *paths_of(api, asked).values()])  # one round for both
+    others = other_workloads(api, loose, sets, asked, question)
+    controllers = other_controllers(api, keepers, others, question)
+    others += controllers.rows
+    if question.names is not None:  # what stands for a required controller is required, too
+        question = replace(question, names={*question.names, *(name.split("/")[2] for name in controllers.above)})
     doubted |= {row.object for row in others if not all(is_ready(pod, question) for pod in row.members)}
     # The operator may also name a single pod of a controller.
     single = (pod for pod in loose if pod.owner is not None and pod.name in (question.names or ()))
@@ -49,13 +62,19 @@ def _gathered(api: Api, question: Question) -> Applications:
     short.sort(key=lambda row: (row.name not in (question.names or ()), row.ready > 0, row.object))
     detailed = examined(api, [*_first(short, has_ended=False), *_first(short, has_ended=True)], question)
     workloads = [detailed.get(row.object) or counted(row) for row in rows]
+    workloads = [replace(workload, controllers=controllers.above.get(workload.object, ())) for workload in workloads]
     kept = (w for w in workloads if not w.runs or question.names is None or w.name.partition("/")[2] in question.names)
     images = {container.image for workload in workloads for pod in workload.pods for container in pod.containers}
     running = (row for row in built_in if row.wanted and row.ready >= row.wanted)
+    jobs, jobs_unread = jobs_of(api, of_jobs, question)
+    why = why_unread(kept_tables)
     found = Applications(
         total=sum(row.wanted > 0 for row in (*built_in, *others)),
         workloads=tuple(kept),
         images_that_run=tuple(sorted(images & {image for row in running for image in row.images})),
+        jobs=jobs,
+        jobs_unread=jobs_unread,
+        unknown=controllers.unknown | ({"a controller without a pod": why} if why else {}),
     )
     return _with_volumes(api, found)
 

@@ -10,13 +10,14 @@ from ..shutdown import Ran
 from . import objects, tables
 from .applications import Pod
 from .asking import EXAMINED, Api, Question
+from .controllers import with_state
+from .lookup import Key, chains, look_up
 from .tables import Owner, Row
 
-__all__ = ["created_by_hand", "other_workloads", "unexplained", "without_replaced"]
+__all__ = ["created_by_hand", "of_replica_sets", "other_workloads", "unexplained", "without_replaced"]
 
 _HASH = re.compile("[^aeiouy]{1,10}")  # of a Deployment's template: Kubernetes leaves out the vowels
 _PREFIX, _SUFFIX = 58, 5  # the most characters of a generated name before its random end, and those of that end
-_CHAIN = 3  # controllers above a pod that are followed
 _OWN_EXITS = ("Error", "OOMKilled")  # the status of a pod whose program has ended by itself
 _CLOCKS = 10  # seconds by which the clocks of a node and of the API server may differ
 
@@ -44,20 +45,22 @@ def unexplained(pods: Sequence[Row], built_in: Sequence[Row]) -> set[str]:
     return {pod.name for pod in pods if not is_explained(pod)}
 
 
-def other_workloads(api: Api, pods: Sequence[Row], sets: Sequence[Row], question: Question) -> list[Row]:
+def other_workloads(
+    api: Api, pods: Sequence[Row], sets: Sequence[Row], asked: Collection[Key], question: Question
+) -> list[Row]:
     """Return a row for each bare pod and each controller, with the pods that count for it.
 
-    sets: the ReplicaSets that have no Deployment.
+    sets: the ReplicaSets that have no Deployment. asked: the controllers whose own objects are to be read.
     """
-    by_owner: dict[tuple[str, Owner], list[Row]] = {}
+    by_owner: dict[Key, list[Row]] = {}
     for pod in pods:
         if pod.owner is not None:
             by_owner.setdefault((pod.space, pod.owner), []).append(pod)
-    of_sets = _of_replica_sets(sets, by_owner)
+    of_sets = list(of_replica_sets(sets, by_owner))
     for one in sets:
         by_owner.pop((one.space, _as_owner(one)), None)
     recorded = _recorded(api, by_owner.keys(), question.ran)
-    owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded)
+    owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded, asked, question)
     bare = [replace(pod, members=(pod,), born=pod.created) for pod in pods if pod.owner is None]
     return [*bare, *of_sets, *owners]
 
@@ -66,9 +69,9 @@ def _as_owner(replica_set: Row) -> Owner:
     return Owner("apps/v1", "ReplicaSet", replica_set.name)
 
 
-def _of_replica_sets(sets: Sequence[Row], by_owner: Mapping[tuple[str, Owner], list[Row]]) -> Iterator[Row]:
+def of_replica_sets(sets: Sequence[Row], by_owner: Mapping[Key, list[Row]]) -> Iterator[Row]:
     """Yield a row for the controller of the ReplicaSets, or for a ReplicaSet that has none."""
-    families: dict[tuple[str, Owner], list[Row]] = {}
+    families: dict[Key, list[Row]] = {}
     for one in sorted(sets, key=lambda row: row.created):
         families.setdefault((one.space, one.owner or _as_owner(one)), []).append(one)
     for (space, owner), family in families.items():
@@ -86,7 +89,7 @@ def _of_replica_sets(sets: Sequence[Row], by_owner: Mapping[tuple[str, Owner], l
         )
 
 
-def _recorded(api: Api, known: Collection[tuple[str, Owner]], ran: Collection[Ran]) -> dict[tuple[str, Owner], int]:
+def _recorded(api: Api, known: Collection[Key], ran: Collection[Ran]) -> dict[Key, int]:
     """Map each controller that ran until the shutdown to its number of pods then, unless it is known to be deleted."""
     versions = {(space, owner.kind, owner.name): owner.api_version for space, owner in known}  # may be newer
     recorded = {}
@@ -94,21 +97,21 @@ def _recorded(api: Api, known: Collection[tuple[str, Owner]], ran: Collection[Ra
         space, __, name = one.name.partition("/")
         version = versions.get((space, one.kind, name), one.api_version)
         recorded[space, Owner(version, one.kind, name)] = one.ready
-    found = _look_up(api, [key for key in recorded if key not in known and key[1].api_version])
-    return {key: count for key, count in recorded.items() if found.get(key) != []}
-
-
-def _look_up(api: Api, owners: Sequence[tuple[str, Owner]]) -> dict[tuple[str, Owner], list[Row]]:
-    """Map each controller that could be asked for to its row, or to no row if it does not exist."""
-    paths = {key: tables.of_owner(*key) for key in owners[:EXAMINED]}
-    found = api.readable_rows([("", path) for path in paths.values()])
-    return {key: found[path] for key, path in paths.items() if path in found}
+    found = look_up(api, [key for key in recorded if key not in known])
+    deleted = {key for key, state in found.items() if state is None}
+    return {key: count for key, count in recorded.items() if key not in deleted}
 
 
 def _of_owners(
-    api: Api, by_owner: Mapping[tuple[str, Owner], Sequence[Row]], recorded: Mapping[tuple[str, Owner], int]
+    api: Api,
+    by_owner: Mapping[Key, Sequence[Row]],
+    recorded: Mapping[Key, int],
+    asked: Collection[Key],
+    question: Question,
 ) -> Iterator[Row]:
-    """Yield a row for each controller that does not say how many pods it wants. It wants those that it has made."""
+    """Yield a row for each controller. It wants the pods that it has made, and those that it says are missing."""
+    lacking = [key for key, count in recorded.items() if len(by_owner[key]) < count]
+    states = look_up(api, [*asked, *lacking])
     idle = {key for key, pods in by_owner.items() if all(map(_is_over, pods))}
     completed = _completed(api, {space for space, __ in idle})
     ended = [pod for pods in by_owner.values() for pod in pods if _is_over(pod)]
@@ -123,9 +126,9 @@ def _of_owners(
         if key in recorded and not members and done:  # the checks tell whether the shutdown has ended this task
             members = [max(done, key=lambda pod: pod.created)]
         has_tasks = bool(done) or any(read[pod.uid].restart_policy != "Always" for pod in pods if pod.uid in read)
-        wanted = len(members) if has_tasks else max(len(members), recorded.get(key, 0))
         ready = sum(pod.ready for pod in members)
-        yield Row(owner.kind, owner.name, ready, wanted, space, owner=owner, members=tuple(members))
+        row = Row(owner.kind, owner.name, ready, len(members), space, owner=owner, members=tuple(members))
+        yield row if has_tasks else with_state(row, states.get(key), recorded.get(key, 0), question)
 
 
 def _is_over(pod: Row) -> bool:
@@ -171,11 +174,8 @@ def created_by_hand(api: Api, rows: Sequence[Row]) -> dict[str, int]:
 
     The creation of an object that has a controller proves nothing: that controller may have made it again.
     """
-    asked = {row.object: (row.space, row.owner) for row in rows if row.owner is not None and row.owner.api_version}
-    created: dict[str, int] = {}
-    for __ in range(_CHAIN):
-        found = _look_up(api, list(asked.values()))
-        above = {name: row for name, key in asked.items() for row in found.get(key, ())}
-        created |= {name: row.created for name, row in above.items() if row.owner is None}
-        asked = {name: (row.space, row.owner) for name, row in above.items() if row.owner is not None}
-    return created
+    asked = {row.object: (row.space, row.owner) for row in rows if row.owner is not None}
+    above = chains(api, set(asked.values()))
+    states = look_up(api, [chain[-1] for chain in above.values()])
+    topmost = {name: states.get(above[key][-1]) for name, key in asked.items()}
+    return {name: state.time("created") for name, state in topmost.items() if state and state.owner is None}

@@ -1,13 +1,12 @@
 """The tables of workloads and pods, as pod_reads.sh prints them, and their paths in the API.
 
-A healthy cluster only costs the tables in OVERVIEW. The rows of the built-in workloads and of their pods have no
+Every diagnosis reads the tables in OVERVIEW and KEPT. The rows of the built-in workloads and of their pods have no
 metadata, which is ten times as large, and so no namespace either.
 """
 
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Any
@@ -18,23 +17,27 @@ from ..text.logs import moment
 
 __all__ = [
     "BUILT_IN",
+    "CACHED",
+    "KEPT",
+    "LOOSE_SETS",
     "OVERVIEW",
     "Owner",
     "Row",
     "completed_in",
     "epoch",
+    "in_spaces",
     "named",
-    "of_owner",
     "of_pod",
     "on_nodes",
     "path_of",
     "pods_of",
+    "pods_of_job",
     "revisions_of",
     "rows_of",
 ]
 
 BUILT_IN = ("Deployment", "StatefulSet", "DaemonSet")
-_CACHED = "resourceVersion=0"
+CACHED = "resourceVersion=0"
 _OF_A_SET = "statefulset.kubernetes.io/pod-name"
 # The pods of the built-in workloads have one of these labels, and so do those of some other controllers.
 _HASH, _REVISION = "pod-template-hash", "controller-revision-hash"
@@ -44,15 +47,22 @@ _NOT_SUCCEEDED = "status.phase!=Succeeded"
 def _pods(labels: str, fields: str, within: str = "") -> str:
     """Return the path of a table of pods without those of Jobs. `within` is empty, or namespaces/NAME/."""
     selector = quote(",".join(filter(None, (labels, "!job-name"))), "")
-    return f"/api/v1/{within}pods?{_CACHED}&labelSelector={selector}&fieldSelector={quote(fields, '')}"
+    return f"/api/v1/{within}pods?{CACHED}&labelSelector={selector}&fieldSelector={quote(fields, '')}"
 
 
-_ALL = {kind: f"/apis/apps/v1/{kind.lower()}s?{_CACHED}" for kind in BUILT_IN}
+_ALL = {kind: f"/apis/apps/v1/{kind.lower()}s?{CACHED}" for kind in BUILT_IN}
 _ALL["Pod"] = _pods("", _NOT_SUCCEEDED)
+# The ReplicaSets that have no Deployment.
+LOOSE_SETS = f"/apis/apps/v1/replicasets?{CACHED}&labelSelector=%21{_HASH}"
+# What outlives the pods of a controller: claims, and revisions but those of StatefulSets and DaemonSets.
+KEPT = (
+    f"/api/v1/persistentvolumeclaims?{CACHED}",
+    f"/apis/apps/v1/controllerrevisions?{CACHED}&labelSelector=%21controller.kubernetes.io%2Fhash%2C%21{_REVISION}",
+)
 # The kind and the path of each table.
 OVERVIEW = (
     *((kind, f"{_ALL[kind]}&includeObject=None") for kind in BUILT_IN),
-    ("ReplicaSet", f"/apis/apps/v1/replicasets?{_CACHED}&labelSelector=%21{_HASH}"),
+    ("ReplicaSet", LOOSE_SETS),
     ("Pod", _pods(f"!{_HASH},!{_REVISION}", _NOT_SUCCEEDED)),
     ("Pod", _pods("", "status.phase=Succeeded,spec.restartPolicy=Always")),  # servers that a shutdown has ended
     ("Pod", f"{_pods(_REVISION, _NOT_SUCCEEDED)}&includeObject=None"),
@@ -62,6 +72,7 @@ OVERVIEW = (
 _OF_TASKS = (
     ("batch", "Job"),
     ("argoproj.io", "Workflow"),
+    ("tekton.dev", "PipelineRun"),
     ("tekton.dev", "TaskRun"),
     ("actions.github.com", "EphemeralRunner"),
 )
@@ -109,6 +120,9 @@ class Row:
     revisions: tuple[Row, ...] = ()
     # Of a workload that is not built in: when somebody created it. A controller's row has that controller as `owner`.
     born: int = 0
+    # Of a controller that lacks pods: what its own status says. See Workload.
+    unready_since: int = 0
+    has_stopped: bool = False
 
     @property
     def full_name(self) -> str:
@@ -161,42 +175,46 @@ def named(kind: str, names: Collection[str] | None) -> list[str]:
     return [f"{_ALL[kind]}&fieldSelector=metadata.name%3D{quote(name, '')}" for name in sorted(names)]
 
 
+def in_spaces(kind: str, spaces: Collection[str]) -> list[str]:
+    """Return the paths of tables with metadata that have the built-in workloads of these namespaces."""
+    if len(spaces) > _SINGLY:
+        return [_ALL[kind]]
+    return [f"/apis/apps/v1/namespaces/{space}/{kind.lower()}s?{CACHED}" for space in spaces]
+
+
 def completed_in(space: str) -> str:
     """Return the path of a table with the tasks of this namespace that have succeeded."""
     return _pods("", "status.phase=Succeeded,spec.restartPolicy!=Always", f"namespaces/{space}/")
-
-
-def of_owner(space: str, owner: Owner) -> str:
-    """Return the path of a table that has the controller, or no row. An irregular plural of its kind gives 404."""
-    kind = owner.kind.lower()
-    plural = re.sub("(?<![aeiou])y$", "ie", kind) + ("es" if kind.endswith(("s", "x", "ch", "sh")) else "s")
-    version = f"/{'apis' if '/' in owner.api_version else 'api'}/{quote(owner.api_version)}"
-    name = quote(owner.name, "")
-    return f"{version}/namespaces/{space}/{quote(plural, '')}?{_CACHED}&fieldSelector=metadata.name%3D{name}"
 
 
 def revisions_of(workload: Row) -> str:
     """Return the path of a table that has the revisions of a workload's template, and perhaps others."""
     resource = "replicasets" if workload.kind == "Deployment" else "controllerrevisions"
     selector = "" if workload.selector in ("", _OF_A_SET) else f"&labelSelector={quote(workload.selector, '')}"
-    return f"/apis/apps/v1/namespaces/{workload.space}/{resource}?{_CACHED}{selector}"
+    return f"/apis/apps/v1/namespaces/{workload.space}/{resource}?{CACHED}{selector}"
 
 
 def of_pod(name: str) -> str:
     """Return the path of a table that has the pod NAMESPACE/NAME, or no row."""
     space, __, own = name.partition("/")
-    return f"/api/v1/namespaces/{space}/pods?{_CACHED}&fieldSelector=metadata.name%3D{quote(own, '')}"
+    return f"/api/v1/namespaces/{space}/pods?{CACHED}&fieldSelector=metadata.name%3D{quote(own, '')}"
 
 
 def on_nodes(nodes: Collection[str]) -> list[str]:
     """Return the paths of tables that have the pods of these nodes, and perhaps others."""
-    every = f"/api/v1/pods?{_CACHED}"
+    every = f"/api/v1/pods?{CACHED}"
     return [every] if len(nodes) > _SINGLY else [f"{every}&fieldSelector=spec.nodeName%3D{n}" for n in sorted(nodes)]
 
 
 def pods_of(workload: Row) -> str:
     """Return the path of a table that has the workload's pods, and perhaps others."""
-    return f"/api/v1/namespaces/{workload.space}/pods?{_CACHED}&labelSelector={quote(workload.selector, '')}"
+    return f"/api/v1/namespaces/{workload.space}/pods?{CACHED}&labelSelector={quote(workload.selector, '')}"
+
+
+def pods_of_job(space: str, name: str) -> str:
+    """Return the path of a table that has the Job's pods that have not succeeded."""
+    selectors = f"labelSelector={quote(f'job-name={name}', '')}&fieldSelector={quote(_NOT_SUCCEEDED, '')}"
+    return f"/api/v1/namespaces/{space}/pods?{CACHED}&{selectors}"
 
 
 def path_of(row: Row) -> str:

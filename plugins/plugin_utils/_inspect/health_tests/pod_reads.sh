@@ -3,8 +3,9 @@
 # KR_ARG_DO:
 # lists  print each row as JSON, with its cells and a few fields. Only a network policy is printed whole.
 #        The rows that KR_ARG_ALSO has within a second follow, each after "also".
+# states print what each object says about itself; see workload_states.sh.
 # logs   print "log PATH CODE [ERROR]" for each log. The log itself does not leave the node.
-# Needs: list.sh
+# Needs: list.sh workload_states.sh
 # Requires: ca confs do paths
 # Optional: also
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
@@ -31,15 +32,27 @@ kr_short_rows() {
     }'
 }
 
-kr_read_lists() {
+kr_state_rows() {
+  # shellcheck disable=SC2086 # a list of paths
+  kr_lists_within 20 kr_list "$KR_LOGIN_CONF" 9 $KR_ARG_PATHS | kr_states
+}
+
+# kr_print_answer COMMAND: print the lists of COMMAND, with the first kubeconfig that is accepted as KR_LOGIN_CONF.
+kr_print_answer() {
   for KR_LOGIN_CONF in $KR_ARG_CONFS; do
     [ -s "$KR_LOGIN_CONF" ] || continue
-    # shellcheck disable=SC2016 # said when asked
-    kr_try 'kr_short_rows 20 "$KR_ARG_PATHS"'
+    kr_try "$1"
     case $KR_SAID in *@code=200*) break ;; esac
   done
   [ -z "${KR_SAID:-}" ] || kr_value conf "$KR_LOGIN_CONF"
   printf '%s\n' "${KR_SAID:-}"
+}
+
+kr_read_states() { kr_print_answer kr_state_rows; }
+
+kr_read_lists() {
+  # shellcheck disable=SC2016 # said when asked
+  kr_print_answer 'kr_short_rows 20 "$KR_ARG_PATHS"'
   case ${KR_ARG_ALSO:+wanted}${KR_SAID:-} in
     wanted*@code=200*) kr_short_rows 1 "$KR_ARG_ALSO" | sed -e '/^[^{]/d' -e '/","ClusterIP","/d' -e 's/^/also /' ;;
   esac

@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from urllib.parse import parse_qs
 
 from ansible.errors import AnsibleError
 
 from ..._actions.step_base import StepBase
-from ..._inspect.applications.tables import named, rows_of
+from ..._inspect.applications.owners import of_replica_sets
+from ..._inspect.applications.tables import LOOSE_SETS, named, rows_of
 from ..._inspect.lists import Listed, read_lists, why_unread
 from ..._inspect.shutdown import Ran
 from ..._repair.clients.api_access import asking_args
 from .survey import inspected
 
-__all__ = ["Member", "PodFacts", "Roll", "pod_facts_in", "rolls_of"]
+__all__ = ["Member", "PodFacts", "Roll", "pod_facts_in", "rolls_of", "running_in"]
 
 _LIMIT = 30  # seconds
 _KINDS = ("Deployment", "StatefulSet", "DaemonSet")
@@ -58,20 +59,25 @@ def rolls_of(work: StepBase, master: str) -> Iterator[Roll]:
     node = inspected(work, master, ("pki", "apiserver"))
     if node.apiserver is None or not node.apiserver.serves:
         raise AnsibleError("its API server does not answer")
-    paths = ["/api/v1/nodes", *(path for kind in _KINDS for path in named(kind, None))]
+    paths = ["/api/v1/nodes", *(path for kind in _KINDS for path in named(kind, None)), LOOSE_SETS]
     args = {**asking_args(node), "do": "lists", "confs": node.layout.admin_confs, "paths": paths}
     answer = work.pipe("pod_reads.sh", args, _LIMIT, master)
     nodes, *tables = read_lists("\n".join(answer.rest), len(paths))
     if nodes.why:
         raise AnsibleError(nodes.why)
     cells = [json.loads(line)["cells"] for line in nodes.lines if line.startswith("{")]
-    rows = (row for kind, table in zip(_KINDS, tables, strict=False) for row in rows_of(kind, table))
-    ran = tuple(Ran(row.kind, f"{row.space}/{row.name}", row.ready, row.wanted) for row in rows if row.ready)
     members = tuple(Member(row[0], row[5]) for row in cells if row[1].startswith("Ready"))
-    roll = Roll(members, None if why_unread(tables) else ran)
+    roll = Roll(members, None if why_unread(tables) else running_in(tables))
     yield roll
     answer = work.pipe("shutdown_roll.sh", {**asking_args(node), "conf": answer.values["conf"]}, _LIMIT, master)
     yield replace(roll, pods=pod_facts_in("\n".join(answer.rest)))
+
+
+def running_in(tables: Sequence[Listed]) -> tuple[Ran, ...]:
+    """Return the workloads with a ready pod in the tables of the built-in kinds and of the other ReplicaSets."""
+    *of_kinds, sets = (list(rows_of(kind, table)) for kind, table in zip((*_KINDS, "ReplicaSet"), tables, strict=False))
+    rows = (*(row for rows in of_kinds for row in rows), *of_replica_sets(sets, {}))
+    return tuple(Ran(row.kind, row.full_name, row.ready, row.wanted) for row in rows if row.ready)
 
 
 def pod_facts_in(text: str) -> PodFacts | None:

@@ -40,7 +40,8 @@ def test_names_are_read_as_people_type_them(value):
     [
         (WORKLOADS, ["web"], "web has no namespace"),
         (WORKLOADS, "deployment/web", "deployment/web has no namespace"),
-        (WORKLOADS, "cronjob/shop/report", "cronjob in cronjob/shop/report is none of deployment"),
+        (WORKLOADS, "svc/shop/web", "svc in svc/shop/web is no kind of workload"),
+        (WORKLOADS, "a?b=/shop/web", "is no kind of workload"),
         (WORKLOADS, "shop/web*", "shop/web* is not a name that Kubernetes allows"),
         (WORKLOADS, "shop/a&b=c", "is not a name"),
         (WORKLOADS, [{"name": "web"}], "each entry is one piece of text"),

@@ -61,7 +61,7 @@ def test_a_healthy_cluster_costs_one_round_of_tables_and_counts_what_wants_a_pod
     site.pod("shop/done", status="Completed", phase="Succeeded", policy="Never", unready=9)
     cluster = site.pod("kube-system/kuberevive-canary-1a", unready=1).read()
     assert census(judged(cluster), cluster).sentence == "4 of 4 workloads run"
-    assert len(site.asked) == 8
+    assert len(site.asked) == 12
     with_metadata = (path for path in site.asked if "includeObject=None" not in path)
     rows = {cells[0] for path in with_metadata for cells, __ in site.selected(path)}
     assert rows == {"mailer", "etcd-m1", "kuberevive-canary-1a"}  # none of a built-in workload

@@ -13,6 +13,7 @@ from ansible.errors import AnsibleError
 
 from ...._diagnose.addons.suspects import reader
 from ...._diagnose.applications.accounts import accounts
+from ...._diagnose.applications.job_failures import failure_of
 from ...._diagnose.applications.outages import DAY, api_lost_at, kubelet_started
 from ...._diagnose.applications.question import question_about
 from ...._diagnose.applications.required import required_workloads
@@ -55,12 +56,13 @@ def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None
     master = reader(cluster) or lease_reporter(cluster)
     if (why := why_stale(cluster)) or master is None:
         return Applications(unread=why)
-    api = Api(partial(_tables, work, master), partial(_objects, work, cluster, master))
+    lists = partial(_lists, work, master)
+    api = Api(partial(lists, "lists"), partial(_objects, work, cluster, master), partial(lists, "states"))
     return gather(api, question_about(cluster, names))
 
 
-def _tables(work: Reader, master: Node, paths: Sequence[str]) -> list[Listed]:
-    args = {**asking_args(master), "do": "lists", "confs": master.layout.admin_confs, "paths": paths}
+def _lists(work: Reader, master: Node, form: str, paths: Sequence[str]) -> list[Listed]:
+    args = {**asking_args(master), "do": form, "confs": master.layout.admin_confs, "paths": paths}
     try:
         return read_lists("\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master.name).rest), len(paths))
     except AnsibleError as error:
@@ -78,9 +80,10 @@ def _objects(work: Reader, cluster: Cluster, master: Node, paths: Sequence[str])
 
 def _to_ask(facts: Applications, cluster: Cluster) -> dict[str, list[str]]:
     """Map the nodes of the pods to their UIDs. Add the nodes that may have booted when one of the failures began."""
-    pods = [pod for workload in facts.workloads for pod in workload.pods]
+    pods = facts.pods
     uids = grouped((pod.node, pod.uid) for pod in sorted(pods, key=lambda pod: pod.phase != "Running") if pod.node)
     began = [*(pod.created for pod in pods), *(w.changed for w in facts.workloads if w.is_examined and not w.pods)]
+    began += [job.succeeded or job.created for job in facts.jobs if failure_of(job, cluster)]
     latest = sorted(cluster.nodes, key=kubelet_started, reverse=True)[:_OTHERS]
     others = [names_of(host)[0] for host in latest if began and kubelet_started(host) > min(began) - DAY]
     return {node: uids.get(node, []) for node in (*list(uids)[:MOST_NODES], *others)}

@@ -1,0 +1,12 @@
+---
+minor_changes:
+  - >-
+    **Applications.** The new warning ``workload.job_failed`` names a Job that an outage has killed, and a CronJob that has not succeeded since.
+  - >-
+    **Applications.** ``kuberevive_required_workloads`` and ``kuberevive_accept`` take any kind, such as ``cronjob/erp/pgdump``,
+    ``cluster/db/pg`` or ``virtualmachine/vm/erp``. A misspelt kind no longer stops the run; a required one is reported as missing.
+bugfixes:
+  - >-
+    **Applications.** An operator's database or a virtual machine is counted even without any pod, and so are its missing instances.
+    One that is hibernated or halted is not, and a switchover is no finding.
+  - "**Shutdown.** The record has Rollouts and other ReplicaSets without a Deployment, and the next recovery compares them."

@@ -1,0 +1,46 @@
+"""Whether an operator is moving work from one of its pods to another, as in a switchover. Pure."""
+
+from __future__ import annotations
+
+from ..._inspect.applications.applications import Container, Pod, Workload
+from ..._inspect.applications.tables import BUILT_IN
+from ...model import Cluster
+from .recorded import dated_outages
+from .silence import silent_nodes
+
+__all__ = ["is_handing_over"]
+
+_HANDOVER = 300  # seconds that it may take
+_AT_ONCE = 10  # seconds after its start in which a pod that has never been ready gets its conditions
+
+
+def is_handing_over(workload: Workload, cluster: Cluster) -> bool:
+    """Tell whether the workload serves, and its other pods have only just stepped back, in order and in no outage."""
+    if workload.kind in BUILT_IN or not workload.ready or not workload.is_examined:
+        return False
+    if not workload.pods:  # after an outage, an operator may need as long to notice what is missing
+        return _is_recent(workload.unavailable_since, _HANDOVER, cluster)
+    return all(_has_stepped_back(pod, cluster) for pod in workload.pods)
+
+
+def _is_recent(time: int, distance: int, cluster: Cluster) -> bool:
+    """Tell whether the time is in the last minutes, and that many seconds after the last outage."""
+    is_clear = all(outage.ended + distance < time for outage in dated_outages(cluster))
+    return is_clear and time > cluster.now.timestamp() - _HANDOVER
+
+
+def _has_stepped_back(pod: Pod, cluster: Cluster) -> bool:
+    if pod.phase != "Running" or pod.node in silent_nodes(cluster):
+        return False
+    was_ready = pod.unready_since > pod.accepted + _AT_ONCE
+    is_orderly = all(container.is_ready or _is_orderly(container, pod) for container in pod.containers)
+    return was_ready and is_orderly and _is_recent(pod.unready_since, 0, cluster)
+
+
+def _is_orderly(container: Container, pod: Pod) -> bool:
+    """Tell whether the container has run on since the pod was ready, or has ended without an error."""
+    if container.waits or container.is_on_probation:
+        return False
+    if 0 < container.running_since < pod.unready_since:
+        return True
+    return container.ending is not None and container.ending.exit_code == 0
