@@ -316,7 +316,7 @@ class Site:
         }
         asked = question.question_about(cluster, names)
         found = gathering.gather(
-            gathering.Api(lambda paths: [*map(self.short_rows, paths)], self._wholes, self.states), asked
+            gathering.Api(lambda paths: [*map(self.short_rows, paths)], self.wholes, self.states), asked
         )
         first = [facts.Boot(NOW - _LONG_AGO)]
         nodes = {
@@ -327,7 +327,8 @@ class Site:
         nodes |= {node: replace(nodes[node], clock_at_boot=NOW - ago) for node, ago in self.clocks.items()}
         return replace(cluster, applications=replace(found, nodes=nodes))
 
-    def _wholes(self, paths):
+    def wholes(self, paths):
+        """The whole objects of each path that can be read."""
         self.asked += paths
         readable = (path for path in paths if not (self.failing and self.failing in path))
         return {path: [whole for __, whole in self.selected(path)] for path in readable}

@@ -28,6 +28,7 @@ from .wording import how_many, since_when, state_of, time_of, title_of
 __all__: list[str] = []
 
 _UNKNOWN = "it is unknown whether the applications run"
+_REMOVED = 60  # seconds after its grace period in which a deleted pod goes
 
 
 @check(
@@ -220,7 +221,7 @@ def _rolls_out(account: Account, cluster: Cluster) -> bool:
     workload, now = account.workload, cluster.now.timestamp()
     is_starting = worth_waiting_until(account, cluster) > now and not account.error.ending
     has_error = account.error.text and not (account.pod and account.pod.status == "Running")
-    is_leaving = bool(workload.pods) and all(pod.deleted > now for pod in workload.pods)
+    is_leaving = bool(workload.pods) and all(pod.deleted > now - _REMOVED for pod in workload.pods)
     is_in_order = (is_starting and not has_error) or is_leaving or is_handing_over(workload, cluster)
     return workload.ready > 0 and account.is_unrelated and is_in_order
 

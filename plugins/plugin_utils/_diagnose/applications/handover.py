@@ -39,8 +39,8 @@ def _has_stepped_back(pod: Pod, cluster: Cluster) -> bool:
 
 def _is_orderly(container: Container, pod: Pod) -> bool:
     """Tell whether the container has run on since the pod was ready, or has ended without an error."""
-    if container.waits or container.is_on_probation:
+    if container.waits not in ("", "CrashLoopBackOff") or container.is_on_probation:  # any restart may be delayed
         return False
     if 0 < container.running_since < pod.unready_since:
         return True
-    return container.ending is not None and container.ending.exit_code == 0
+    return container.ending is not None and container.ending.is_orderly

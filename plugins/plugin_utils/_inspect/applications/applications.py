@@ -24,6 +24,7 @@ __all__ = [
 ]
 
 STARTING = 300  # seconds in which a CronJob creates a run, and its pod starts
+_A_WHILE = 60  # seconds
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,11 @@ class Ending:
     message: str = ""
     began: int = 0
     ended: int = 0
+
+    @property
+    def is_orderly(self) -> bool:
+        """Tell whether the program has run for a while, and has then ended without an error."""
+        return self.exit_code == 0 and self.ended - self.began >= _A_WHILE
 
 
 @dataclass(frozen=True)

@@ -37,6 +37,8 @@ def pod_facts(row: Row, whole: ApiObject, question: Question) -> Pod:
         ending, since = container.ending, question.restarted.get(row.full_name, question.now)
         if ending is None or ending.began < since or container.running_since - ending.ended < _BACK_OFF:
             return container
+        if ending.is_orderly and row.owner is not None and not row.workload:  # as an operator demotes a primary
+            return container
         is_young = question.now - container.running_since <= ending.ended - ending.began + 5 <= _PROBATION
         return replace(container, is_ready=False, is_on_probation=True) if is_young else container
 

@@ -9,13 +9,14 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
-from builders.applications import DAY, HOUR, NOW, Site, between_crashes, booted, condition, ended, quiet_cluster
+from builders.applications import DAY, HOUR, NOW, Site, between_crashes, booted, condition, crashing, ended, quiet_cluster
 from builders.captured import changed
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.required import workload_name
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import tables
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.gathering import Api, Question, gather
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.states import states_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.last_shutdown import LastShutdown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import read_lists
@@ -163,20 +164,32 @@ def restarted(ago, code):
     ("pod", "findings"),
     [
         (restarted(20, 0), 0),
+        (crashing([DAY, BOOT - 25], runs=BOOT - 30, code=0), 0),
         ({"unready": 20}, 0),
         ({"unready": 5, "status": "Terminating", "about": {"deletionTimestamp": "2100-01-01T00:00:00Z"}}, 0),
         (None, 0),
         (restarted(20, 1), 1),
+        (crashing([DAY, 30, 10], code=0), 1),
         (restarted(400, 0), 1),
         ({"unready": BOOT - 20}, 1),
     ],
-    ids=["demoted", "stopping", "deleted", "between two pods", "crashed", "stuck", "unready since the boot"],
+    ids=["demoted", "in back-off", "stopping", "deleted", "between two pods", "crashed", "ends at once", "stuck", "unready since the boot"],
 )
 def test_a_switchover_passes_even_soon_after_an_outage(pod, findings, required):
     site = database(rebooted(), [condition("Ready", False, 25)], pods=1, readyInstances=1)
     if pod is not None:
         site.pod("db/pg-old", owner="Cluster/pg", **pod)
     assert len(found(site, *required)) == findings
+
+
+@pytest.mark.parametrize(("code", "ready"), [(0, True), (1, False)])
+def test_a_demoted_primary_is_ready_as_soon_as_it_says_so(code, ready):
+    pod = between_crashes([330, 15], runs=300)
+    pod["container"]["lastState"]["terminated"]["exitCode"] = code
+    site = Site().pod("db/pg-1", owner="Cluster/pg", **pod)
+    api = Api(lambda paths: [*map(site.short_rows, paths)], site.wholes, site.states)
+    facts = gather(api, Question(restarted={"db/pg-1": NOW - 360}, now=NOW))
+    assert (facts.workloads == ()) is ready
 
 
 def test_an_only_instance_has_nobody_to_hand_over_to():
