@@ -12,14 +12,14 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
-from .excuses import HOUR, Failure, excuse_for, outage_during, outage_not_ruled_out
-from .handover import is_handing_over
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
+from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
 from .outages import DAY, has_had_outage, kubelet_started, outages
 from .recorded import dated_outages, last_boot, recorded
 from .silence import host_of, silent_nodes
 from .start_order import is_deadlocked, waiting_for_peer
+from .switchover import is_switching_over
 
 __all__ = ["Account", "account_of", "accounts", "nothing_found"]
 
@@ -49,7 +49,7 @@ class Account:
     # An outage that may have caused the failure, although the failure did not begin with it.
     suspect: str = ""
     # The proof that the failure is not the cluster's fault, such as "it was down before the boot of w1".
-    excuse: str = ""
+    own_fault: str = ""
     # Which peer the pod of a StatefulSet lacks, as a clause, and whether that is taken for the cause.
     lacks_peer: str = ""
     is_deadlocked: bool = False
@@ -71,7 +71,7 @@ def accounts(cluster: Cluster) -> dict[str, Account]:
     facts = cluster.applications or Applications()
     down = (workload for workload in facts.workloads if not workload.runs)
     found = (_with_shutdown(_account(workload, facts, cluster), cluster) for workload in down)
-    found = (_unless_handing_over(account, facts, cluster) for account in found)
+    found = (_unless_switchover(account, facts, cluster) for account in found)
     left = (account for account in found if not _is_finished(account))
     past = int(cluster.now.timestamp()) - 1  # the clock of a node may be ahead
     return {account.workload.object: replace(account, since=min(account.since, past)) for account in left}
@@ -104,7 +104,7 @@ def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Accou
 def _rank(account: Account) -> tuple[int, ...]:
     """Put the pod first that says most against the cluster."""
     signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, account.error.text)
-    return (*(not sign for sign in signs), bool(account.excuse), account.since)
+    return (*(not sign for sign in signs), bool(account.own_fault), account.since)
 
 
 def _is_finished(account: Account) -> bool:
@@ -134,7 +134,7 @@ def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     ran = recorded(cluster).get(workload.object)
     if stop is None or ran is None or ran.ready <= workload.ready:
         return account
-    began, blamed = stop.began.timestamp(), replace(account, outage="the shutdown", suspect="", excuse="")
+    began, blamed = stop.began.timestamp(), replace(account, outage="the shutdown", suspect="", own_fault="")
     if pod is not None and _has_ended_by_itself(pod):
         has_run_again = any(container.ending and container.ending.began > began for container in pod.containers)
         return replace(account, outage="") if has_run_again else blamed
@@ -144,9 +144,9 @@ def _with_shutdown(account: Account, cluster: Cluster) -> Account:
     return account if account.outage or was_down or is_later else blamed
 
 
-def _unless_handing_over(account: Account, facts: Applications, cluster: Cluster) -> Account:
+def _unless_switchover(account: Account, facts: Applications, cluster: Cluster) -> Account:
     """Blame no outage for a switchover, unless this run has seen the workload down."""
-    if is_handing_over(account.workload, cluster) and not _seen_before(account.workload, facts):
+    if is_switching_over(account.workload, cluster) and not _seen_before(account.workload, facts):
         return replace(account, outage="", suspect="")
     return account
 
@@ -179,7 +179,7 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
     if suspect and not _needs_no_proof(account, failure, cluster):
         return replace(account, suspect=suspect)
-    return account if suspect or account.is_finding else replace(account, excuse=excuse_for(failure, cluster))
+    return account if suspect or account.is_finding else replace(account, own_fault=own_fault_proof(failure, cluster))
 
 
 def _needs_no_proof(account: Account, failure: Failure, cluster: Cluster) -> bool:

@@ -15,7 +15,6 @@ from ..common.failure_rules import first_of
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
-from .handover import is_handing_over
 from .job_failures import evidence_of, failure_of, next_run_by
 from .outages import DAY, has_had_outage
 from .progress import next_try, worth_waiting_until
@@ -23,6 +22,7 @@ from .recorded import recorded
 from .required import WORKLOADS, is_named, required_jobs, required_workloads, stands_for
 from .silence import silent_nodes, why_stale
 from .start_order import WAY_OUT
+from .switchover import is_switching_over
 from .wording import how_many, since_when, state_of, time_of, title_of
 
 __all__: list[str] = []
@@ -222,7 +222,7 @@ def _rolls_out(account: Account, cluster: Cluster) -> bool:
     is_starting = worth_waiting_until(account, cluster) > now and not account.error.ending
     has_error = account.error.text and not (account.pod and account.pod.status == "Running")
     is_leaving = bool(workload.pods) and all(pod.deleted > now - _REMOVED for pod in workload.pods)
-    is_in_order = (is_starting and not has_error) or is_leaving or is_handing_over(workload, cluster)
+    is_in_order = (is_starting and not has_error) or is_leaving or is_switching_over(workload, cluster)
     return workload.ready > 0 and account.is_unrelated and is_in_order
 
 

@@ -8,8 +8,8 @@ from ..._inspect.applications.applications import STARTING, Job, Pod
 from ...model import Cluster
 from ..common.failure_rules import search
 from ..common.sizes import age
-from .excuses import HOUR
 from .last_error import LastError, last_error
+from .outage_blame import HOUR
 from .outages import Outage, outages
 from .recorded import dated_outages
 from .silence import silent_nodes

@@ -9,14 +9,14 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 
 from . import tables
-from .asking import Api, Question
+from .asking import Api, Query
 from .lookup import Key, chains, is_object, look_up, object_of, of_named_kinds, why_not_found
 from .states import State
 from .tables import BUILT_IN, Row
 
-__all__ = ["Controllers", "keepers_of", "other_controllers", "with_state", "worth_reading"]
+__all__ = ["Controllers", "data_owners_of", "other_controllers", "with_state", "worth_reading"]
 
-_FEW = 40  # controllers of running pods that are all read; of more, only those that keep something
+_FEW = 40  # controllers of running pods that are all read; of more, only the owners of claims or revisions
 _OF_KUBERNETES = ("v1", "apps/v1", "batch/v1")  # their objects are counted by their own tables, or run no pods
 _LISTED = ("deployment", "statefulset", "daemonset", "pod", "job", "cronjob")
 
@@ -33,7 +33,7 @@ class Controllers:
     unknown: dict[str, str] = field(default_factory=dict)
 
 
-def keepers_of(kept: Iterable[Row], pods: Iterable[Row]) -> list[Key]:
+def data_owners_of(kept: Iterable[Row], pods: Iterable[Row]) -> list[Key]:
     """Return the controllers of these claims and revisions.
 
     Leave out one whose pods belong to its namesake of another kind, as those of a virtual machine to its instance.
@@ -52,23 +52,23 @@ def _custom_owners(rows: Iterable[Row]) -> list[Key]:
     return [(space, owner) for space, owner in keys if owner.api_version not in _OF_KUBERNETES and not owner.runs_tasks]
 
 
-def worth_reading(keepers: Sequence[Key], pods: Iterable[Row], question: Question) -> list[Key]:
+def worth_reading(data_owners: Sequence[Key], pods: Iterable[Row], query: Query) -> list[Key]:
     """Return the controllers whose objects are read even if all their pods are ready."""
     direct = _custom_owners(pods)
     if len(direct) > _FEW:
-        required = {name.rpartition("/")[2] for name in question.required}
+        required = {name.rpartition("/")[2] for name in query.required}
         direct = [(space, owner) for space, owner in direct if owner.name in required]
-    return [*keepers, *direct]
+    return [*data_owners, *direct]
 
 
-def with_state(row: Row, state: State | None, ran: int, question: Question) -> Row:
+def with_state(row: Row, state: State | None, ran: int, query: Query) -> Row:
     """Let the row want the pods that its controller has not made. ran: its number of pods until the last shutdown."""
     made = len(row.members)
     if state is None:
         return replace(row, wanted=max(made, ran))
     readiness = state.readiness
     since = readiness.since if readiness is not None and not readiness.is_true else 0
-    if state.is_off or (state.has_stopped and (made or not question.may_be_in_outage(since))):
+    if state.is_off or (state.has_stopped and (made or not query.may_be_in_outage(since))):
         return replace(row, wanted=made)
     if state.wanted is None:
         wanted = max(ran, int(state.is_workload))
@@ -90,22 +90,22 @@ def _admits_a_lack(state: State, ready: int) -> bool:
     return state.readiness is not None and not state.readiness.is_true
 
 
-def other_controllers(api: Api, keepers: Sequence[Key], known: Sequence[Row], question: Question) -> Controllers:
-    """Account for the keepers and the required controllers that have no row yet.
+def other_controllers(api: Api, data_owners: Sequence[Key], known: Sequence[Row], query: Query) -> Controllers:
+    """Account for the owners of claims and revisions, and for the required controllers, that have no row yet.
 
     known: the workloads so far that are not built in.
     """
     counted = {row.object for row in known}
-    typed = [name for name in question.required if name.count("/") == 2 and name.partition("/")[0] not in _LISTED]
-    found = {*counted, *map(object_of, keepers)}
+    typed = [name for name in query.required if name.count("/") == 2 and name.partition("/")[0] not in _LISTED]
+    found = {*counted, *map(object_of, data_owners)}
     required = [name for name in typed if not any(is_object(name, other) for other in found)]
     defined, unknown = of_named_kinds(api, required)
-    keys = [key for key in (*keepers, *defined) if object_of(key) not in counted]
+    keys = [key for key in (*data_owners, *defined) if object_of(key) not in counted]
     unknown |= why_not_found(api, keys)
     states = {key: state for key, state in look_up(api, keys).items() if state is not None}
     asked = {key for key in states if any(is_object(name, object_of(key)) for name in typed)}
     rows = {
-        (space, owner): with_state(Row(owner.kind, owner.name, space=space, owner=owner), state, 0, question)
+        (space, owner): with_state(Row(owner.kind, owner.name, space=space, owner=owner), state, 0, query)
         for (space, owner), state in states.items()
         if state.is_workload or (space, owner) in asked
     }
@@ -116,10 +116,10 @@ def other_controllers(api: Api, keepers: Sequence[Key], known: Sequence[Row], qu
             active = [workload for workload in below[key] if workload.wanted] or below[key]
             for workload in active if key in asked else ():
                 result.above[workload.object] = (*result.above.get(workload.object, ()), row.object)
-        elif key in keepers and states[key].is_workload:
+        elif key in data_owners and states[key].is_workload:
             result.rows.append(row)
-        elif (judged := _by_status(row, states[key])) is not None:
-            result.rows.append(judged)
+        elif (diagnosed := _by_status(row, states[key])) is not None:
+            result.rows.append(diagnosed)
         else:
             unknown[row.object] = "it has no pod or workload of its own, and its status does not say whether it works"
     return result

@@ -11,7 +11,7 @@ from urllib.parse import quote
 from ..lists import Listed, why_unread
 from . import objects, tables
 from .applications import STARTING, Job
-from .asking import EXAMINED, Api, Question
+from .asking import EXAMINED, Api, Query
 from .schedules import longest_pause
 from .states import State, states_of
 from .tables import CACHED, Row
@@ -27,7 +27,7 @@ _PODS = 2  # of one Job
 _COMPLETIONS = re.compile(r"(\d+)/(\d+)( of \d+)?")
 
 
-def job_paths(listed: Sequence[Listed], question: Question) -> list[str]:
+def job_paths(listed: Sequence[Listed], query: Query) -> list[str]:
     """Return the lists to read after the tables in JOB_TABLES: the CronJobs, and the Jobs that have not succeeded."""
     jobs, cron_jobs = listed
     paths = []
@@ -35,7 +35,7 @@ def job_paths(listed: Sequence[Listed], question: Question) -> list[str]:
         paths.append(_OLD_CRON_JOBS)
     elif cron_jobs.why or any(_cells(cron_jobs)):
         paths.append(_CRON_JOBS)
-    required = {name.rpartition("/")[2] for name in question.required}
+    required = {name.rpartition("/")[2] for name in query.required}
     counts = [(cells[0], *_completions(cells)) for cells in _cells(jobs)]
     unfinished = {name: done for name, done, wanted in counts if done < wanted}
     if jobs.why or len(unfinished) > _SINGLY:
@@ -56,7 +56,7 @@ def _completions(cells: Sequence[object]) -> tuple[int, int]:
     return (int(found[1]), int(found[2])) if found else (0, 1)
 
 
-def jobs_of(api: Api, paths: Sequence[str], question: Question) -> tuple[tuple[Job, ...], str]:
+def jobs_of(api: Api, paths: Sequence[str], query: Query) -> tuple[tuple[Job, ...], str]:
     """Return the Jobs and CronJobs that an outage may have hit, and the required ones; or why they are unread."""
     lists = api.state_lists(paths)
     if why := why_unread(lists[path] for path in paths):
@@ -79,9 +79,9 @@ def jobs_of(api: Api, paths: Sequence[str], question: Question) -> tuple[tuple[J
     successes = _successes(
         api, [one for one in cron_jobs if one.full_name in by_cron_job and not one.time("succeeded")]
     )
-    found += [_cron_job(one, by_cron_job.get(one.full_name, ()), successes, question.now) for one in cron_jobs]
-    required = [job for job in found if {job.object, job.name} & set(question.required)]
-    suspects = [job for job in found if job not in required and _may_have_suffered(job, question)]
+    found += [_cron_job(one, by_cron_job.get(one.full_name, ()), successes, query.now) for one in cron_jobs]
+    required = [job for job in found if {job.object, job.name} & set(query.required)]
+    suspects = [job for job in found if job not in required and _may_have_suffered(job, query)]
     suspects.sort(key=lambda job: (job.kind == "Job", job.started))
     return tuple(_with_pods(api, [*required, *suspects[:EXAMINED]])), ""
 
@@ -132,12 +132,12 @@ def _cron_job(state: State, runs: Sequence[Job], successes: Mapping[str, int], n
     return job
 
 
-def _may_have_suffered(job: Job, question: Question) -> bool:
+def _may_have_suffered(job: Job, query: Query) -> bool:
     """Tell whether an outage may have killed the Job, or may lie between the CronJob's last success and now."""
-    earliest, latest = question.outages_between
+    earliest, latest = query.outages_between
     if job.kind == "Job":
         return job.failed > earliest and job.started < latest
-    is_failing = bool(job.started) or job.is_overdue(question.now)
+    is_failing = bool(job.started) or job.is_overdue(query.now)
     return is_failing and not job.is_suspended and (job.succeeded or job.created) < latest
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from ..shutdown import Ran
 from . import objects, tables
 from .applications import Pod
-from .asking import EXAMINED, Api, Question
+from .asking import EXAMINED, Api, Query
 from .controllers import with_state
 from .lookup import Key, chains, look_up
 from .tables import Owner, Row
@@ -46,7 +46,7 @@ def unexplained(pods: Sequence[Row], built_in: Sequence[Row]) -> set[str]:
 
 
 def other_workloads(
-    api: Api, pods: Sequence[Row], sets: Sequence[Row], asked: Collection[Key], question: Question
+    api: Api, pods: Sequence[Row], sets: Sequence[Row], asked: Collection[Key], query: Query
 ) -> list[Row]:
     """Return a row for each bare pod and each controller, with the pods that count for it.
 
@@ -59,8 +59,8 @@ def other_workloads(
     of_sets = list(of_replica_sets(sets, by_owner))
     for one in sets:
         by_owner.pop((one.space, _as_owner(one)), None)
-    recorded = _recorded(api, by_owner.keys(), question.ran)
-    owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded, asked, question)
+    recorded = _recorded(api, by_owner.keys(), query.ran)
+    owners = _of_owners(api, {**dict.fromkeys(recorded, ()), **by_owner}, recorded, asked, query)
     bare = [replace(pod, members=(pod,), born=pod.created) for pod in pods if pod.owner is None]
     return [*bare, *of_sets, *owners]
 
@@ -107,7 +107,7 @@ def _of_owners(
     by_owner: Mapping[Key, Sequence[Row]],
     recorded: Mapping[Key, int],
     asked: Collection[Key],
-    question: Question,
+    query: Query,
 ) -> Iterator[Row]:
     """Yield a row for each controller. It wants the pods that it has made, and those that it says are missing."""
     lacking = [key for key, count in recorded.items() if len(by_owner[key]) < count]
@@ -128,7 +128,7 @@ def _of_owners(
         has_tasks = bool(done) or any(read[pod.uid].restart_policy != "Always" for pod in pods if pod.uid in read)
         ready = sum(pod.ready for pod in members)
         row = Row(owner.kind, owner.name, ready, len(members), space, owner=owner, members=tuple(members))
-        yield row if has_tasks else with_state(row, states.get(key), recorded.get(key, 0), question)
+        yield row if has_tasks else with_state(row, states.get(key), recorded.get(key, 0), query)
 
 
 def _is_over(pod: Row) -> bool:

@@ -9,20 +9,35 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
-from builders.applications import DAY, HOUR, NOW, Site, between_crashes, booted, condition, crashing, ended, quiet_cluster
+from builders.applications import (
+    DAY,
+    HOUR,
+    NOW,
+    Site,
+    between_crashes,
+    booted,
+    condition,
+    crashing,
+    ended,
+    quiet_cluster,
+)
 from builders.captured import changed
 from builders.small_steps import Machine
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.required import workload_name
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications import tables
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.gathering import Api, Question, gather
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.gathering import (
+    Api,
+    Query,
+    gather,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.states import states_of
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.last_shutdown import LastShutdown
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.lists import read_lists
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.shutdown import Record
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._procedures.shutdown.roll import running_in
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 BOOT = 1800  # seconds ago
 READY = [condition("Ready", True)]
@@ -42,9 +57,9 @@ def read(site, *required, cluster=None, **settings):
 
 
 def found(site, *required, cluster=None):
-    judgement = judged(read(site, *required, cluster=cluster))
-    assert not judgement.unproven
-    return [finding.summary for finding in judgement.findings if finding.code.startswith("workload.")]
+    diagnosis = diagnosed(read(site, *required, cluster=cluster))
+    assert not diagnosis.unproven
+    return [finding.summary for finding in diagnosis.findings if finding.code.startswith("workload.")]
 
 
 def database(site, conditions, pods=0, instances=2, **status):
@@ -84,8 +99,12 @@ def test_a_database_without_any_pod_is_down_after_an_outage(status, says):
 
 def test_without_an_outage_it_is_counted_and_named():
     cluster = read(database(Site(), SINCE_THE_BOOT).workload("Deployment", "db/operator", {}))
-    counted = census(judged(cluster), cluster)
-    assert (judged(cluster).findings, counted.sentence, counted.down) == ((), "1 of 2 workloads run", "db/pg is down.")
+    counted = census(diagnosed(cluster), cluster)
+    assert (diagnosed(cluster).findings, counted.sentence, counted.down) == (
+        (),
+        "1 of 2 workloads run",
+        "db/pg is down.",
+    )
 
 
 def test_a_database_that_was_created_after_the_outage_is_not_blamed_on_it():
@@ -117,7 +136,7 @@ OFF = {
 @pytest.mark.parametrize("build", OFF.values(), ids=OFF)
 def test_what_is_off_on_purpose_only_counts_if_it_is_required(build):
     cluster = read(build(rebooted()))
-    assert (judged(cluster).findings, census(judged(cluster), cluster).total) == ((), 0)
+    assert (diagnosed(cluster).findings, census(diagnosed(cluster), cluster).total) == ((), 0)
     site = build(rebooted())
     (summary,) = found(site, "vm/erp" if "machines" in site.objects else "cluster/db/pg")
     assert summary.endswith(("has ended", "selects no node"))
@@ -149,7 +168,7 @@ NO_LACK = {
 @pytest.mark.parametrize("build", NO_LACK.values(), ids=NO_LACK)
 def test_a_controller_is_not_missed_while_it_lacks_no_pod(build):
     cluster = read(build(rebooted()))
-    assert (judged(cluster).findings, census(judged(cluster), cluster).not_ready) == ((), ())
+    assert (diagnosed(cluster).findings, census(diagnosed(cluster), cluster).not_ready) == ((), ())
 
 
 def restarted(ago, code):
@@ -173,7 +192,17 @@ def restarted(ago, code):
         (restarted(400, 0), 1),
         ({"unready": BOOT - 20}, 1),
     ],
-    ids=["demoted", "in back-off", "stopping", "deleted", "between two pods", "crashed", "ends at once", "stuck", "unready since the boot"],
+    ids=[
+        "demoted",
+        "in back-off",
+        "stopping",
+        "deleted",
+        "between two pods",
+        "crashed",
+        "ends at once",
+        "stuck",
+        "unready since the boot",
+    ],
 )
 def test_a_switchover_passes_even_soon_after_an_outage(pod, findings, required):
     site = database(rebooted(), [condition("Ready", False, 25)], pods=1, readyInstances=1)
@@ -188,7 +217,7 @@ def test_a_demoted_primary_is_ready_as_soon_as_it_says_so(code, ready):
     pod["container"]["lastState"]["terminated"]["exitCode"] = code
     site = Site().pod("db/pg-1", owner="Cluster/pg", **pod)
     api = Api(lambda paths: [*map(site.short_rows, paths)], site.wholes, site.states)
-    facts = gather(api, Question(restarted={"db/pg-1": NOW - 360}, now=NOW))
+    facts = gather(api, Query(restarted={"db/pg-1": NOW - 360}, now=NOW))
     assert (facts.workloads == ()) is ready
 
 
@@ -230,8 +259,8 @@ def test_a_required_resource_is_absent_or_unknown_but_never_passes_unseen():
     assert found(site, "store/db/other") == ["the required workload store/db/other does not exist"]
     assert found(site, "stroe/db/main") == ["the required workload stroe/db/main does not exist"]
     for site.failing in ("", "/stores?", "/apis/example.org"):
-        judgement = judged(read(site, "store/db/main"))
-        assert (judgement.findings, bool(judgement.unproven)) == ((), True)
+        diagnosis = diagnosed(read(site, "store/db/main"))
+        assert (diagnosis.findings, bool(diagnosis.unproven)) == ((), True)
 
 
 @pytest.mark.parametrize(
@@ -240,14 +269,14 @@ def test_a_required_resource_is_absent_or_unknown_but_never_passes_unseen():
 def test_a_controller_that_cannot_be_read_after_an_outage_is_not_healthy(path, code, is_unproven):
     site = database(rebooted(), SINCE_THE_BOOT)
     site.failing, site.failure = path, code
-    assert bool(judged(read(site)).unproven) is is_unproven
+    assert bool(diagnosed(read(site)).unproven) is is_unproven
 
 
 def test_a_finding_is_accepted_by_the_kind_of_its_controller():
     accept = [
         {"code": "workload.down", "workloads": ["clusters/db/pg"], "hosts": ["all"], "reason": "known", "until": ""}
     ]
-    assert judged(read(database(rebooted(), SINCE_THE_BOOT), accept=accept)).findings == ()
+    assert diagnosed(read(database(rebooted(), SINCE_THE_BOOT), accept=accept)).findings == ()
 
 
 def after_shutdown(workloads=(), **controllers):

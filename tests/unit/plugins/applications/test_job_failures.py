@@ -9,7 +9,7 @@ from builders.captured import changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.required import workload_name
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.schedules import longest_pause
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 BOOT = 2 * HOUR  # ago
 MINUTELY = "* * * * *"
@@ -25,7 +25,7 @@ def read(site, *required, boot=BOOT):
 
 
 def found(site, *required, boot=BOOT):
-    return [(finding.severity, finding.summary) for finding in judged(read(site, *required, boot=boot)).findings]
+    return [(finding.severity, finding.summary) for finding in diagnosed(read(site, *required, boot=boot)).findings]
 
 
 def error(ago):
@@ -68,7 +68,7 @@ def test_another_job_is_no_finding(pods, job):
 
 def test_a_job_that_fails_while_an_api_server_restarts_is_no_finding():
     site = Site().job("ci/test", error(590), started=900, failed=585)
-    assert judged(site.read(changed(quiet_cluster(), "m1", "apiserver", started=NOW - 600))).findings == ()
+    assert diagnosed(site.read(changed(quiet_cluster(), "m1", "apiserver", started=NOW - 600))).findings == ()
 
 
 def dump(*pods, schedule=MINUTELY, started=40, failed=30, **cron_job):
@@ -173,8 +173,8 @@ def test_an_unread_cron_job_is_not_missing():
     site = dump(succeeded=9)
     assert found(site, "cronjob/erp/other") == [("critical", "the required workload cronjob/erp/other does not exist")]
     site.failing = "/cronjobs"
-    judgement = judged(read(site, "cronjob/erp/dump"))
-    assert (judgement.findings, bool(judgement.unproven)) == ((), True)
+    diagnosis = diagnosed(read(site, "cronjob/erp/dump"))
+    assert (diagnosis.findings, bool(diagnosis.unproven)) == ((), True)
 
 
 def test_an_old_release_has_its_cron_jobs_in_another_version():
@@ -197,8 +197,8 @@ def test_a_pile_of_jobs_hides_no_killed_one_and_costs_little_without_an_outage()
 )
 def test_a_recovery_waits_for_one_more_run_of_a_frequent_cron_job(schedule, boot, waits):
     cluster = read(dump(error(35), schedule=schedule, succeeded=boot + 70), boot=boot)
-    assert len(judged(cluster).findings) == 1
-    assert bool(ApplicationsWait(NOW, 600, 0).reason(judged(cluster), cluster)) is waits
+    assert len(diagnosed(cluster).findings) == 1
+    assert bool(ApplicationsWait(NOW, 600, 0).reason(diagnosed(cluster), cluster)) is waits
 
 
 @pytest.mark.parametrize(
