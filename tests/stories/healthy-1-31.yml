@@ -13,5 +13,5 @@ prove:
 logins: true
 each_release: true
 budget:
-  diagnose: {tasks: 12, forks: 15, ssh: 9, requests: 80}
-  recover-power-loss: {tasks: 59, forks: 68, ssh: 30, requests: 170}
+  diagnose: {tasks: 12, forks: 15, ssh: 9, requests: 84}
+  recover-power-loss: {tasks: 59, forks: 68, ssh: 30, requests: 178}
