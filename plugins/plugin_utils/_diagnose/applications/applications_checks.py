@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import urlsplit
 
@@ -11,10 +11,11 @@ from ...model import Cluster, Node
 from ..common.advice import READ_ERROR_AND_EVENTS, Advice
 from ..common.checklist import CouldNotTell, FindingType, Found, NotApplicable, Ok, Verdict, check
 from ..common.enumerations import briefly
-from ..common.failure_rules import first_of
+from ..common.failure_rules import first_of, search
 from ..views.leases import lease_reporter
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
+from .data_paths import data_paths, has_damaged_data
 from .job_failures import evidence_of, failure_of, next_run_by
 from .outages import DAY, has_had_outage
 from .progress import next_try, worth_waiting_until
@@ -23,10 +24,13 @@ from .required import WORKLOADS, is_named, required_jobs, required_workloads, st
 from .silence import silent_nodes, why_stale
 from .start_order import WAY_OUT
 from .switchover import is_switching_over
+from .waiting import behind_url, dated, lacks, waits
 from .wording import how_many, since_when, state_of, time_of, title_of
 
 __all__: list[str] = []
 
+_SERVERS = 3  # that a finding names
+_RUNBOOKS = ("an-application-does-not-start", "a-database-does-not-start")
 _UNKNOWN = "it is unknown whether the applications run"
 _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
 
@@ -39,7 +43,7 @@ _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
     needs=(),
     at_boot="cured",
     reported_by=lease_reporter,
-    runbooks=("an-application-does-not-start",),
+    runbooks=_RUNBOOKS,
     advice=READ_ERROR_AND_EVENTS,
     why_manual="only you know the application's data and settings",
     also=(
@@ -48,6 +52,14 @@ _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
             headline="an application is down because of its node",
             at_boot="cured",
             runbooks=("an-application-does-not-start",),
+            advice=READ_ERROR_AND_EVENTS,
+            why_manual="only you know the application's data and settings",
+        ),
+        FindingType(
+            "workload.needed_down",
+            headline="an application that another one waits for does not run",
+            at_boot="cured",
+            runbooks=_RUNBOOKS,
             advice=READ_ERROR_AND_EVENTS,
             why_manual="only you know the application's data and settings",
         ),
@@ -63,6 +75,11 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     worked until the boot.
 
     Repair: repair its cause; otherwise reported with the error.
+
+    `workload.needed_down`: A workload with a finding [waits for](applications.md#causes-and-victims) this one, which
+    would be no finding by itself. As severe as the finding that it explains.
+
+    Repair: repair its cause; otherwise reported with its last error.
     """
     facts = cluster.applications
     if facts is None or cluster.asks_next_boot or why_stale(cluster):
@@ -74,6 +91,8 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
     down = [account for account in judged if account.is_finding]
     yield from (_found(account, cluster) for account in down)
+    for server in _only_needed(down, cluster):
+        yield replace(_found(server, cluster), severity="warning", code="workload.needed_down")
     wanted = {workload.object for workload in facts.workloads if workload.wanted}
     without_pod = {account.workload.name for account in down if not account.workload.pods}  # a VM and its instance
     for name, ran in recorded(cluster).items():
@@ -90,6 +109,17 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Ok()
 
 
+def _only_needed(down: Sequence[Account], cluster: Cluster) -> list[Account]:
+    """Return the workloads without a finding that one with a finding waits for, or that serve a failing URL."""
+    required = (account for account in accounts(cluster).values() if _is_required(account.workload, cluster))
+    reported = [*down, *(account for account in required if not _rolls_out(account, cluster))]
+    serving = [server for url, error in cluster.urls.items() if error for server in behind_url(url, cluster)]
+    chains = (waits(cluster).get(account.workload.object, ()) for account in (*reported, *serving))
+    needed = {server.workload.object: server for chain in (serving, *chains) for server in chain}
+    known = {account.workload.object for account in reported}
+    return [server for name, server in needed.items() if name not in known]
+
+
 def _is_judged_here(account: Account, cluster: Cluster) -> bool:
     """Leave out what other checks judge: required workloads, essential add-ons, and the daemons of a silent node."""
     workload = account.workload
@@ -104,6 +134,7 @@ def _is_required(workload: Workload, cluster: Cluster) -> bool:
 
 
 def _found(account: Account, cluster: Cluster) -> Found:
+    account = dated(account, cluster)
     workload, error = account.workload, account.error
     because = f"because of the node {account.faulty_node}" if account.faulty_node else ""
     when = f"since {account.outage}" if account.outage and not because else ""
@@ -114,13 +145,40 @@ def _found(account: Account, cluster: Cluster) -> Found:
     return Found(
         "critical",
         f"{lack}: {peer or error.text or state_of(account, cluster)}",
-        ("; ".join(_evidence(account, cluster)),),  # the terminal lists the evidence of all workloads together
+        # The terminal lists the evidence of a problem's workloads together, so each line names its pod or workload.
+        ("; ".join(_evidence(account, cluster)), *_about_others(account, cluster)),
         settling=worth_waiting_until(account, cluster, asked=int(cluster.now.timestamp())) > cluster.now.timestamp(),
         code="workload.node_at_fault" if account.faulty_node else "workload.down",
         about=workload.name,
         object=workload.object,
         reason=peer or ("" if error.is_ordinary else error.text),
+        quoted=(error.text,) if has_damaged_data(account) else (),
+        fault=_fault(account),
     )
+
+
+def _fault(account: Account) -> str:
+    """Return what the workloads of one problem have in common. An error of its own makes a workload its own problem."""
+    error = account.error.text
+    if account.faulty_node:
+        return f"node/{account.faulty_node}"
+    if account.pod is not None and "ImagePull" in account.pod.status:
+        return "images"
+    if account.error.is_logged and search(error, "connection_fails", "application_lacks_server"):
+        return error  # the same server outside the cluster, for example
+    return account.workload.object if error or account.is_deadlocked else ""
+
+
+def _about_others(account: Account, cluster: Cluster) -> Iterator[str]:
+    """Yield lines on the servers that the workload lacks, or else on where a pod that crashes has its data."""
+    name, lacking = account.workload.name, lacks(cluster, account.workload.object)
+    yield from (f"{name}: {wait.sign}" for wait in lacking[:_SERVERS])
+    if account.workload.object in waits(cluster):
+        return
+    if any(wait.server for wait in lacking):
+        yield f"{name}: these workloads wait for each other, so one of them has to start without the other"
+    if account.pod is not None and account.error.ending:
+        yield from (f"{account.pod.name}: {path.line}" for path in data_paths(account.pod, cluster))
 
 
 def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
@@ -148,7 +206,7 @@ def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
     needs=(),
     at_boot="cured",
     reported_by=lease_reporter,
-    runbooks=("an-application-does-not-start",),
+    runbooks=_RUNBOOKS,
     advice=READ_ERROR_AND_EVENTS,
     why_manual="only you know the application's data and settings",
 )
@@ -197,7 +255,7 @@ def _absent(name: str, facts: Applications) -> Verdict:
     if not alike and name.count("/") == 1:
         hint += "; a custom resource may need its kind, as in cluster/NAMESPACE/NAME"
     summary = f"the required workload {name} does not exist"
-    return Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary)
+    return Found("critical", summary, (f"{name}: {hint}",), about=name, object=name, reason=summary, fault=name)
 
 
 def _job_failure(job: Job, cluster: Cluster) -> Found | None:
@@ -212,7 +270,8 @@ def _job_failure(job: Job, cluster: Cluster) -> Found | None:
         settling=next_run_by(job, cluster) > cluster.now.timestamp(),
         about=job.name,
         object=job.object,
-        reason=summary,
+        reason=failure or summary,
+        fault=job.object,
     )
 
 

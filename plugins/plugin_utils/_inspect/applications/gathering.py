@@ -16,6 +16,7 @@ from .examining import counted, examined, is_ready, pod_facts
 from .jobs import JOB_TABLES, job_paths, jobs_of
 from .lookup import paths_of
 from .owners import other_workloads, unexplained
+from .services import services_beside
 from .tables import BUILT_IN, KEPT, OVERVIEW, Row
 
 __all__ = ["Api", "Query", "gather"]
@@ -76,7 +77,7 @@ def _gathered(api: Api, query: Query) -> Applications:
         jobs_unread=jobs_unread,
         unknown=controllers.unknown | ({"a controller without a pod": why} if why else {}),
     )
-    return _with_volumes(api, found)
+    return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, query)))
 
 
 def _first(rows: Sequence[Row], *, has_ended: bool) -> list[Row]:

@@ -104,7 +104,7 @@ def _why_not(lost: Lost) -> str:
 def _restart(cluster: Cluster, owner: str, host: str) -> dict[str, Any]:
     """Return the arguments that replace the owner's pod. Refuse as network_pod does, unless a new pod can be made."""
     args: dict[str, Any] = {**KINDS["network_pod"].plan(cluster.node(host), cluster, ()).args}
-    return {**args, "replaces": {**args["replaces"], "what": _SCOPES[owner]}}
+    return {**args, "plugin_host": host, "replaces": {**args["replaces"], "what": _SCOPES[owner]}}
 
 
 def _diff(lost: Lost) -> Iterator[str]:

@@ -211,6 +211,15 @@ def test_the_mark_of_kube_proxy_stays_until_its_pods_are_replaced(repair):
     assert (api.evicted, api.unmarked) == (["proxy"], [MARK])
 
 
+def test_the_cni_files_are_saved_on_the_node_of_the_pod_before_it_is_evicted():
+    api = Api(CALICO)
+    parts = pod_replacement.Replacer(api, ADMIN, "m1", "w1").replace_all({"what": "network", "node": "w1"})
+    next(parts)
+    assert (api.asked[-1], api.evicted) == (("network_keep", "w1"), [])
+    list(parts)
+    assert api.evicted == ["calico"]
+
+
 def test_only_the_network_plugin_of_that_node_is_replaced():
     step = planned("network_pod", {**ADMIN, "master": "m1", "replaces": {"what": "network", "node": "w1"}})
     others = [

@@ -50,6 +50,8 @@ class Replacer:
     args: Mapping[str, object]
     # The control plane node; empty: the host of the task.
     at: str = ""
+    # The host whose pod of the network plugin is replaced; empty: the host of the task.
+    plugin_host: str = ""
     _has_awaited_nodes: bool = field(default=False, init=False)
 
     def pods(self, namespace: str = "", node: str = "") -> list[ListedPod]:
@@ -63,6 +65,9 @@ class Replacer:
         """Replace the pods of the step's scope. Raises StepRefused if one of them has to wait for a later run."""
         scope = Scope(**replaces)
         choice = choice_of(self.pods(node=scope.node), scope)
+        if scope.what == "network":  # the new pod writes the CNI files again
+            saved = self.work.pipe("network_keep.sh", {}, 60, at=self.plugin_host)
+            yield self.work.outcome(saved, "save the CNI configuration")
         yield from self.replace(choice)
         if choice.postponed:
             raise StepRefused("pods_left", "; ".join(by_workload("not replaced", choice.postponed.items())))
