@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from ..._inspect.applications.applications import STARTING, Job, Pod
 from ...model import Cluster
+from ..common.advice import Advice
 from ..common.failure_rules import search
 from ..common.sizes import age
 from .last_error import LastError, last_error
@@ -15,8 +16,9 @@ from .recorded import dated_outages
 from .silence import silent_nodes
 from .wording import time_of
 
-__all__ = ["evidence_of", "failure_of", "next_run_by", "outage_behind"]
+__all__ = ["RUN_AGAIN", "advice_values", "evidence_of", "failure_of", "next_run_by", "outage_behind"]
 
+RUN_AGAIN = Advice("find out how far it has come, and let it run again", "kubectl -n {space} describe {job}")
 _LOST = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 _FREQUENT = 300  # the longest pause of a CronJob whose next run is worth waiting for
 _RUN = 60  # seconds that such a run may take
@@ -109,6 +111,12 @@ def evidence_of(job: Job, cluster: Cluster) -> Iterator[str]:
     if job.kind == "CronJob":
         last = age(time_of(job.succeeded), cluster.now) if job.succeeded else ""
         yield f"its last success was at {last}" if last else "no success is known"
+
+
+def advice_values(job: Job) -> dict[str, tuple[str, ...]]:
+    """Return the values for the placeholders of RUN_AGAIN."""
+    space, name = job.name.split("/")
+    return {"space": (space,), "job": (f"job/{job.run}" if job.run else f"{job.kind.lower()}/{name}",)}
 
 
 def next_run_by(job: Job, cluster: Cluster, changed: int = 0) -> int:

@@ -5,10 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ...model import Cluster, Node
-from ..common.advice import Advice
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..views.leases import lease_reporter
-from .job_failures import evidence_of, failure_of, outage_behind
+from .job_failures import RUN_AGAIN, advice_values, evidence_of, failure_of, outage_behind
 from .required import required_jobs
 from .silence import why_stale
 
@@ -24,7 +23,7 @@ __all__: list[str] = []
     at_boot="cured",
     reported_by=lease_reporter,
     runbooks=("an-application-does-not-start",),
-    advice=Advice("find out how far it has come, and let it run again", "kubectl -n {space} describe {job}"),
+    advice=RUN_AGAIN,
     why_manual="only you know whether its work is safe to do twice",
 )
 def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
@@ -47,7 +46,6 @@ def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         if not failure or not outage or job.object in required:
             continue
         what = f"ran during {outage}, and has failed" if job.kind == "Job" else f"has not succeeded since {outage}"
-        space, name = job.name.split("/")
         found.append(
             Found(
                 "warning",
@@ -55,7 +53,7 @@ def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
                 (f"{job.name}: {'; '.join(evidence_of(job, cluster))}",),
                 about=job.name,
                 object=job.object,
-                values={"space": space, "job": f"job/{job.run}" if job.run else f"cronjob/{name}"},
+                values=advice_values(job),
             )
         )
     yield from found or [Ok()]

@@ -10,6 +10,7 @@ from ..._diagnose.addons.faults import fault_of, network_fault
 from ..._diagnose.applications.accounts import accounts
 from ..._diagnose.applications.data_paths import data_paths, has_damaged_data
 from ..._diagnose.applications.following import CODES
+from ..._diagnose.applications.job_failures import RUN_AGAIN, advice_values
 from ..._diagnose.applications.wording import title_of
 from ..._diagnose.common.advice import CORRECT_SETTING, READ_LOG, Advice
 from ..._diagnose.edits.components import unit_of
@@ -83,6 +84,9 @@ def _for_workload(finding: Finding, usual: Advice, cluster: Cluster) -> Advice |
     """Return the advice for the pod of a workload that is down, or None."""
     account = accounts(cluster).get(finding.object) if finding.code in CODES else None
     if account is None and finding.code == "workload.required_down":
+        for job in cluster.applications.jobs if cluster.applications else ():
+            if job.object == finding.object:
+                return RUN_AGAIN.filled(advice_values(job))
         return _CREATE_REQUIRED
     if account is None or account.pod is None:
         return None
