@@ -68,8 +68,10 @@ steps:
         name=$1
         shift
         $api create -f - <<END
-      {apiVersion: apps/v1, kind: Deployment, metadata: {name: $name},
-        spec: {selector: {matchLabels: {app: $name}}, template: {metadata: {labels: {app: $name}}, spec: $(pod "$@")}}}
+      apiVersion: apps/v1
+      kind: Deployment
+      metadata: {name: $name}
+      spec: {selector: {matchLabels: {app: $name}}, template: {metadata: {labels: {app: $name}}, spec: $(pod "$@")}}
       END
       }
       # A ConfigMap stands for the operator's object.
