@@ -51,4 +51,4 @@ def _read(work: Reader, known: Known, host: str, __: None) -> NodeContainers:
     return parse(answer.rest)
 
 
-NodeRead("containers", 36, "the containers of the applications", _due, _read).register()
+NodeRead("containers", 39, "the containers of the applications", _due, _read).register()
