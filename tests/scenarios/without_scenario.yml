@@ -130,6 +130,8 @@
   codes: [node.pods_stranded, node.volume_stranded, node.out_of_service]
 - reason: It has no repair. An outage of tests/scenarios/reported.py shows it on a lab.
   codes: [node.pod_address_shared]
+- reason: It has no repair. An outage of tests/scenarios/reported_by_symptom.py shows it on a lab.
+  codes: [workload.deletion_held]
 - reason: No scenario has been played yet. Unit tests judge the comparison and plan the restart, which other scenarios make.
   codes:
     - apiserver.cache_outdated

@@ -21,7 +21,7 @@ from .silence import host_of, silent_nodes
 from .start_order import is_deadlocked, waiting_for_peer
 from .switchover import is_switching_over
 
-__all__ = ["Account", "account_of", "accounts", "nothing_found"]
+__all__ = ["Account", "account_of", "accounts", "holding_finalizers", "nothing_found"]
 
 _CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted pod, and unmounts its volumes
 _STARTING = 300  # seconds for which a new pod without an error is on its way
@@ -86,6 +86,13 @@ def nothing_found(cluster: Cluster) -> Verdict:
 def account_of(pod: str, cluster: Cluster) -> Account | None:
     """Return the account of the workload that has the unready pod NAMESPACE/NAME, or None."""
     return _by_pod(cluster).get(pod)
+
+
+def holding_finalizers(pod: Pod, cluster: Cluster) -> tuple[str, ...]:
+    """Return the finalizers of a deleted pod that has long ended, so that nothing else keeps it."""
+    has_ended = pod.phase in ("Failed", "Succeeded") or not any(container.running_since for container in pod.containers)
+    is_overdue = pod.deleted + _CLEAN_UP < cluster.now.timestamp()
+    return pod.finalizers if has_ended and is_overdue and pod.node not in silent_nodes(cluster) else ()
 
 
 @once
@@ -225,6 +232,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     if _is_never_removed(pod, host, cluster):
         error, is_faulty = LastError(f"its kubelet does not finish the deletion of {pod.name}"), True
         outage = outage or f"the deletion of {pod.name}"  # so that a recovery also waits for its successor
+    if finalizers := holding_finalizers(pod, cluster):
+        error, is_faulty = LastError(f"its deletion waits for the finalizer {briefly(finalizers)}"), False
     is_unknown = runs is None and host is not None and not host.outside and host.seen_at and _crashes(pod)
     doubt = _doubt(f"{pod.node} has not said since when", cluster) if is_unknown and not outage else ""
     since = min(since, facts.down_before.get(workload.object, since))

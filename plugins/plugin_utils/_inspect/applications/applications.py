@@ -133,6 +133,8 @@ class Pod:
     mounts: tuple[Mount, ...] = field(default=(), metadata=OPTIONAL)
     # Empty for a pod in the network of its node.
     address: str = field(default="", metadata=OPTIONAL)
+    # The names of its finalizers, if it is being deleted.
+    finalizers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)

@@ -63,6 +63,7 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         secrets=tuple(f"{row.space}/{name}" for name in dict.fromkeys(_secrets(spec))),
         mounts=_mounts(spec, claims),
         address="" if spec.get("hostNetwork") else status.get("podIP", ""),
+        finalizers=tuple(about.get("finalizers") or ()) if about.get("deletionTimestamp") else (),
     )
 
 

@@ -309,13 +309,31 @@ def test_what_keeps_a_node_from_starting_pods_explains_those_that_logged_nothing
 )
 @pytest.mark.parametrize(
     ("overdue", "finalizers", "codes"),
-    [(600, [], ["workload.node_at_fault"]), (10, [], []), (600, ["example.org/backup"], [])],
+    [(600, [], ["workload.node_at_fault"]), (10, [], []), (10, ["example.org/backup"], [])],
 )
 def test_a_deleted_pod_that_its_kubelet_never_removes_is_the_fault_of_the_node(shown, overdue, finalizers, codes):
     deleted = f"{datetime.fromtimestamp(NOW - overdue, timezone.utc):%FT%TZ}"
     pod = {"status": "Terminating", "unready": overdue, **shown}
     pod["about"] = {"deletionTimestamp": deleted, "finalizers": finalizers}
     assert [each.code for each in findings(Site().workload("StatefulSet", "shop/db", pod).read())] == codes
+
+
+@pytest.mark.parametrize(
+    ("shown", "is_held"),
+    [
+        ({"status": "Completed", "phase": "Succeeded"}, True),
+        ({"status": "Error", "phase": "Failed"}, True),
+        ({"status": "Terminating", "phase": "Failed", "node": "removed", "policy": "Never"}, True),
+        ({"status": "Terminating"}, False),  # its container still runs
+    ],
+)
+def test_the_finalizer_that_keeps_an_ended_pod_is_named_and_its_node_is_not_blamed(shown, is_held):
+    deleted = f"{datetime.fromtimestamp(NOW - 600, timezone.utc):%FT%TZ}"
+    pod = {"unready": 600, "about": {"deletionTimestamp": deleted, "finalizers": ["example.org/backup"]}, **shown}
+    for site in (Site().workload("StatefulSet", "shop/db", pod), Site().pod("shop/db-0", **pod)):
+        said = [(finding.code, finding.severity, finding.summary) for finding in findings(site.read())]
+        summary = "the deletion of shop/db-0 waits for the finalizer example.org/backup"
+        assert said == ([("workload.deletion_held", "warning", summary)] if is_held else [])
 
 
 def test_the_advice_for_a_missing_image_names_the_node():
