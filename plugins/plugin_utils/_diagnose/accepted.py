@@ -64,18 +64,37 @@ def marked(findings: Iterable[Finding], cluster: Cluster) -> tuple[Finding, ...]
 
 
 def _marked(finding: Finding, entries: Iterable[Acceptance], cluster: Cluster) -> Finding:
-    own = [entry for entry in entries if entry["code"] == finding.code and _names(entry, finding, cluster)]
-    if not own or finding.accepted:
+    if finding.accepted:
         return finding
+    of_code = [entry for entry in entries if entry["code"] == finding.code]
+    own = [entry for entry in of_code if _names(entry, finding, cluster)]
+    if not own:
+        return _with_remark(finding, _other_kind(finding, of_code))
     last = max(own, key=lambda entry: entry["until"] or "9999")
     if last["until"] and last["until"] < f"{cluster.now:%F}":
         obstacle = f"its last day was {last['until']}"
     else:
         obstacle = why_never(finding.code) or _why_not_now(finding)
     if obstacle:
-        remark = f"{ACCEPT} does not apply: {obstacle}"
-        return finding if remark in finding.evidence else replace(finding, evidence=(*finding.evidence, remark))
+        return _with_remark(finding, obstacle)
     return replace(finding, accepted=last["reason"] + (last["until"] and f", until {last['until']}"))
+
+
+def _with_remark(finding: Finding, obstacle: str) -> Finding:
+    remark = f"{ACCEPT} does not apply: {obstacle}"
+    if not obstacle or remark in finding.evidence:
+        return finding
+    return replace(finding, evidence=(*finding.evidence, remark))
+
+
+def _other_kind(finding: Finding, entries: Iterable[Acceptance]) -> str:
+    """Say which entry has the finding's namespace and name with another kind, or return "". Any word may be a kind."""
+    __, *place = finding.object.split("/")
+    for name in (name for entry in entries for name in entry.get("workloads", ())):
+        words = name.split("/")
+        if len(place) == 2 and place in (words[1:], words[::2]) and not stands_for(name, finding.object):
+            return f"it has {name}, and this is {finding.object}"
+    return ""
 
 
 def _names(entry: Acceptance, finding: Finding, cluster: Cluster) -> bool:

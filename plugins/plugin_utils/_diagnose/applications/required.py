@@ -8,6 +8,7 @@ from typing import Any
 
 from ..._inspect.applications.applications import Job, Workload
 from ..._inspect.applications.lookup import is_object
+from ..._typed.values import nearest
 from ...model import Cluster
 
 __all__ = [
@@ -30,6 +31,8 @@ _KINDS = {
     for spelling in (kind, f"{kind}s", short, f"{kind}.apps", f"{kind}s.apps")
 }
 _OTHER_KINDS = {"cj": "cronjob", "cronjobs": "cronjob", "jobs": "job", "rs": "replicaset", "replicasets": "replicaset"}
+_BUILT_IN = ("deployment", "statefulset", "daemonset", "replicaset", "cronjob", "job", "pod")
+_ALIKE = 0.85  # as much as deamonset and daemonset, and more than deploymentconfig and deployment
 _NO_WORKLOAD = re.compile(r"svc|ing|pvc|cm|ns|(service|ingress|persistentvolumeclaim|configmap|secret|namespace)(e?s)?")
 _LABEL = r"[a-z0-9](?:[-a-z0-9]*[a-z0-9])?"
 _NAME = re.compile(rf"{_LABEL}/{_LABEL}(?:\.{_LABEL})*")
@@ -50,7 +53,18 @@ def workload_name(text: str) -> str:
         if kind is None or _NO_WORKLOAD.fullmatch(parts[0]):
             raise ValueError(f"{parts[0]} in {text} is no kind of workload, such as deployment, cronjob or cluster")
         parts[0] = _KINDS.get(kind[1]) or _OTHER_KINDS.get(kind[1], kind[1])
+        if meant := _misspelt(parts[0]):
+            raise ValueError(f"{kind[1]} in {text} is no kind of workload; did you mean {meant}?")
     return "/".join(parts)
+
+
+def _misspelt(word: str) -> str:
+    """Return the built-in kind that the word misspells, or "". A custom kind may end with one, as TFJob does."""
+    singular = word.removesuffix("s")
+    if singular.endswith(_BUILT_IN):
+        return ""
+    shuffled = (kind for kind in _BUILT_IN if sorted(kind) == sorted(singular))
+    return nearest(singular, _BUILT_IN, _ALIKE) or next(shuffled, "")
 
 
 def stands_for(name: str, actual: str) -> bool:

@@ -158,3 +158,26 @@ def test_a_url_works_if_it_answers_with_success_after_its_redirects(monkeypatch)
     assert [finding.code for finding in diagnosed(cluster).findings] == ["workload.url_failed"] * 3
     assert end(diagnosed(cluster), 0)[0] == "broken"
     assert "hunter2" not in "".join(text for __, text in fact_files(cluster))
+
+
+@pytest.mark.parametrize(
+    ("kind", "meant"),
+    [
+        ("deploymnet", "deployment"),
+        ("Deployement.apps", "deployment"),
+        ("statefullsets", "statefulset"),
+        ("deamonset", "daemonset"),
+        ("cronjb", "cronjob"),
+        ("cronjobb", "cronjob"),
+        ("jbo", "job"),
+    ],
+)
+def test_a_misspelt_kind_stops_the_run(kind, meant):
+    accepted = [{"code": "workload.down", "workloads": [f"{kind}/shop/web"], "reason": "known"}]
+    assert f"did you mean {meant}?" in wrong(WORKLOADS, f"{kind}/shop/web")
+    assert f"did you mean {meant}?" in wrong("kuberevive_accept", accepted)
+
+
+@pytest.mark.parametrize("kind", ["deploymentconfig", "raydeployment", "tfjob", "cloneset", "podset", "daemonjob"])
+def test_a_custom_kind_may_resemble_a_built_in_one(kind):
+    assert typed(WORKLOADS, f"{kind}/shop/web") == [f"{kind}/shop/web"]
