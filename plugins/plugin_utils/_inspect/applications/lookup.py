@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from urllib.parse import quote
 
 from .asking import Api
@@ -33,7 +33,7 @@ def is_object(typed: str, actual: str) -> bool:
 
 
 def _plural(kind: str) -> str:
-    """Return the usual name of the resource. An irregular one gives 404."""
+    """Return the usual name of the resource."""
     word = kind.lower()
     return re.sub("(?<![aeiou])y$", "ie", word) + ("es" if word.endswith(("s", "x", "ch", "sh")) else "s")
 
@@ -47,12 +47,12 @@ def _path(api_version: str, resource: str, space: str = "", name: str = "") -> s
     return f"{version}/namespaces/{space}/{query}&fieldSelector=metadata.name%3D{quote(name, '')}"
 
 
-def paths_of(api: Api, keys: Iterable[Key]) -> dict[Key, str]:
+def paths_of(api: Api, keys: Iterable[Key], resource_of: Callable[[str], str] = _plural) -> dict[Key, str]:
     """Map each controller to the path of a list that has it. A list that was read before is used again."""
     by_resource: dict[tuple[str, str], list[Key]] = {}
     for key in dict.fromkeys(keys):
         if key[1].api_version:
-            by_resource.setdefault((key[1].api_version, _plural(key[1].kind)), []).append(key)
+            by_resource.setdefault((key[1].api_version, resource_of(key[1].kind)), []).append(key)
     paths: dict[Key, str] = {}
     for resource, same in by_resource.items():
         whole = _path(*resource)
@@ -62,9 +62,16 @@ def paths_of(api: Api, keys: Iterable[Key]) -> dict[Key, str]:
     return paths
 
 
+def _answering_paths(api: Api, keys: Iterable[Key]) -> dict[Key, str]:
+    """Return the same, after a first try. A resource without the usual plural is called like its kind, as Redis is."""
+    paths = paths_of(api, keys)
+    lists = api.state_lists(paths.values())
+    return paths | paths_of(api, [key for key, path in paths.items() if lists[path].code == 404], str.lower)
+
+
 def look_up(api: Api, keys: Iterable[Key]) -> dict[Key, State | None]:
     """Map each controller that could be read to its state, or to None if it does not exist."""
-    paths = paths_of(api, keys)
+    paths = _answering_paths(api, keys)
     lists = api.state_lists(paths.values())
     readable = {path for path in paths.values() if not lists[path].why}
     by_name = {path: {state.full_name: state for state in states_of(lists[path])} for path in readable}
@@ -77,7 +84,7 @@ def look_up(api: Api, keys: Iterable[Key]) -> dict[Key, State | None]:
 
 def why_not_found(api: Api, keys: Iterable[Key]) -> dict[str, str]:
     """Map the object of each controller that could not be read to the reason, unless the API has no such kind."""
-    paths = paths_of(api, keys)
+    paths = _answering_paths(api, keys)
     lists = api.state_lists(paths.values())
     return {object_of(key): lists[path].why for key, path in paths.items() if lists[path].code not in (200, 404)}
 

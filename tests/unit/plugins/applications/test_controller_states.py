@@ -345,3 +345,30 @@ def test_only_numbers_times_and_known_words_leave_the_node(tmp_path, shell):
     assert "123456" not in text
     (state,) = states_of(read_lists(text)[0])
     assert (state.full_name, state.wanted, state.readiness.since) == ("db/pg", None, NOW - BOOT + 60)
+
+
+def without_plural(site, kind):
+    """Let the resource be called like its kind, as Redis and MongoDBCommunity are."""
+    site.objects[kind] = site.objects.pop(f"{kind}s")
+    site.objects["customresourcedefinitions"].clear()
+    site.add("customresourcedefinitions", f"{kind}.example.org")
+    site.failing, site.failure = f"/{kind}s?", 404
+    return site
+
+
+def test_a_kind_without_a_plural_can_be_required():
+    site = Site().custom("Mongo", "db/docs", {}, None, conditions=READY)
+    site.workload("StatefulSet", "db/docs-rs", {}, owner="Mongo/docs")
+    assert found(without_plural(site, "mongo"), "mongo/db/docs") == []
+
+
+def test_a_kind_without_a_plural_is_down_without_any_pod():
+    (summary,) = found(without_plural(database(rebooted(), SINCE_THE_BOOT), "cluster"))
+    assert summary.startswith("Cluster db/pg has 0 of 2 ready pods")
+
+
+@pytest.mark.parametrize("typed", ["clsuter/db/pg", "db/cluster/pg"])
+def test_an_acceptance_with_another_kind_says_why_it_does_not_apply(typed):
+    entry = {"code": "workload.down", "hosts": ["all"], "reason": "known", "until": "", "workloads": [typed]}
+    (finding,) = diagnosed(read(database(rebooted(), SINCE_THE_BOOT), accept=[entry])).findings
+    assert f"kuberevive_accept does not apply: it has {typed}, and this is cluster/db/pg" in finding.evidence
