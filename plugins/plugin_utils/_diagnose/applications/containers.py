@@ -22,6 +22,8 @@ State = Literal["runs", "down", "unknown", "ended"]
 # Kubernetes generates names without vowels: the hash of a template, or the minute of a CronJob, and five characters.
 _GENERATED = re.compile(r"(-[b-df-hj-np-tv-z0-9]{6,10})?-[b-df-hj-np-tv-xz24-9]{5}$")
 _ORDINAL = re.compile(r"-\d+$")
+# The kinds that always have pods, and give them their own name.
+_NAMING = ("deployment", "statefulset", "daemonset", "replicaset", "pod")
 _RESTARTS = 3  # from which on a young container is taken for one in a crash loop
 _YOUNG = 60  # seconds
 _BACK_OFF = 360  # seconds between two starts of a crash loop, at most
@@ -93,14 +95,16 @@ def container_census(cluster: Cluster) -> ContainerCensus | None:
     seen = (_Seen(host, pod, *_state(pod, facts.now)) for host, facts in asked.items() for pod in facts.pods)
     by_name = grouped((_workload_of(one.pod.name), one) for one in seen)
     names = {*by_name, *(one.pod.name for pods in by_name.values() for one in pods)}
-    required = dict.fromkeys("/".join(name.split("/")[-2:]) for name in required_workloads(cluster.settings))
+    typed = [name.split("/") for name in required_workloads(cluster.settings)]
+    required = {"/".join(words[-2:]) for words in typed}
+    expected = dict.fromkeys("/".join(words[-2:]) for words in typed if len(words) == 2 or words[0] in _NAMING)
     order = sorted(by_name, key=lambda name: (name not in required, name.startswith("kube-system/"), name))
     counted = [_counted(name, by_name[name]) for name in order]
     return ContainerCensus(
         why,
         workloads=tuple(workload for workload in counted if _has_pods(workload)),
         ended=tuple(workload.name for workload in counted if not _has_pods(workload)),
-        not_found=tuple(name for name in required if name not in names),
+        not_found=tuple(name for name in expected if name not in names),
         unread=unread,
     )
 

@@ -273,3 +273,9 @@ def test_an_ending_that_cannot_be_read_is_none(ending):
     lines = ["now 9", "log a_b_u-1", "pod u-1", "start 1 id u-1 app 0", "runtime", f"ended id {ending}"]
     assert parse(lines).pods[0].containers == (LocalContainer("app", False, 1),)
     assert parse(lines[1:]).unread
+
+
+@pytest.mark.parametrize("name", ["virtualmachine/vm/erp", "cronjob/shop/dump", "job/shop/migrate"])
+def test_a_required_kind_that_need_not_have_a_pod_of_its_name_is_not_missed(name):
+    cluster = without_api(pod("vm/virt-launcher-erp-x2k7q", runs()), settings={"kuberevive_required_workloads": [name]})
+    assert container_census(cluster).not_found == ()
