@@ -1,9 +1,9 @@
-"""Read the last lines of the pods that a critical finding is about. The logs of all other pods stay unread."""
+"""Read the last lines of the pods that a critical finding is about, and of failed Jobs that may be its victims."""
 
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import replace
 
 from ..._diagnose.applications.silence import host_of
@@ -42,11 +42,13 @@ def started_pods(facts: Applications) -> list[Pod]:
     return [pod for pod in pods if pod.node in answered and any(c.running_since or c.ending for c in pod.containers)]
 
 
-def unread_pods(cluster: Cluster, findings: Iterable[Finding]) -> list[Pod]:
+def unread_pods(cluster: Cluster, findings: Collection[Finding]) -> list[Pod]:
     """Return the pods whose logs are still to be read. Only its log tells whether a pod fails with a rejected token."""
     facts = cluster.applications or Applications()
     critical = [finding for finding in findings if finding.severity == "critical"]
     named = {name for finding in critical for name in (finding.object, *finding.explains)}
+    if any(workload.object in named and not workload.runs for workload in facts.workloads):
+        named |= {finding.object for finding in findings if finding.code == "workload.job_failed"}
     named |= {pod.name for workload in facts.workloads if workload.object in named for pod in workload.pods}
     named |= {pod.name for job in facts.jobs if job.object in named for pod in job.pods}
     rejected = set(cluster.stored_tokens.rejected)

@@ -24,12 +24,11 @@ from .required import WORKLOADS, is_named, required_jobs, required_workloads, st
 from .silence import silent_nodes, why_stale
 from .start_order import WAY_OUT
 from .switchover import is_switching_over
-from .waiting import behind_url, dated, lacks, waits
+from .waiting import behind_url, dated, lacks, signs, waits
 from .wording import how_many, since_when, state_of, time_of, title_of
 
 __all__: list[str] = []
 
-_SERVERS = 3  # that a finding names
 _RUNBOOKS = ("an-application-does-not-start", "a-database-does-not-start")
 _UNKNOWN = "it is unknown whether the applications run"
 _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
@@ -114,7 +113,9 @@ def _only_needed(down: Sequence[Account], cluster: Cluster) -> list[Account]:
     required = (account for account in accounts(cluster).values() if _is_required(account.workload, cluster))
     reported = [*down, *(account for account in required if not _rolls_out(account, cluster))]
     serving = [server for url, error in cluster.urls.items() if error for server in behind_url(url, cluster)]
-    chains = (waits(cluster).get(account.workload.object, ()) for account in (*reported, *serving))
+    clients = [account.workload.object for account in (*reported, *serving)]
+    clients += [job.object for jobs in required_jobs(cluster).values() for job in jobs]
+    chains = (waits(cluster).get(client, ()) for client in clients)
     needed = {server.workload.object: server for chain in (serving, *chains) for server in chain}
     known = {account.workload.object for account in reported}
     return [server for name, server in needed.items() if name not in known]
@@ -172,7 +173,7 @@ def _fault(account: Account) -> str:
 def _about_others(account: Account, cluster: Cluster) -> Iterator[str]:
     """Yield lines on the servers that the workload lacks, or else on where a pod that crashes has its data."""
     name, lacking = account.workload.name, lacks(cluster, account.workload.object)
-    yield from (f"{name}: {wait.sign}" for wait in lacking[:_SERVERS])
+    yield from signs(cluster, account.workload.object)
     if account.workload.object in waits(cluster):
         return
     if any(wait.server for wait in lacking):
@@ -212,7 +213,7 @@ def _evidence(account: Account, cluster: Cluster) -> Iterator[str]:
 )
 def _required(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A workload in [`kuberevive_required_workloads`](applications.md#what-must-work) does not run or does not exist,
-    whoever is at fault. Or such a CronJob is suspended, or its last run has not succeeded.
+    whoever is at fault. Or such a CronJob is suspended or does not succeed, or such a Job has failed or is stuck.
 
     Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
     """
@@ -266,7 +267,7 @@ def _job_failure(job: Job, cluster: Cluster) -> Found | None:
     return Found(
         "critical",
         summary,
-        (f"{job.name}: {'; '.join(evidence_of(job, cluster))}",),
+        (f"{job.name}: {'; '.join(evidence_of(job, cluster)) or failure}", *signs(cluster, job.object)),
         settling=next_run_by(job, cluster) > cluster.now.timestamp(),
         about=job.name,
         object=job.object,

@@ -13,6 +13,7 @@ from ..logs.errors import read_error, webhook_in
 from ..logs.following import causes_of_pods_error
 from ..views.rbac import reporting_master
 from .accounts import Account, accounts
+from .job_failures import job_accounts
 from .silence import host_of, silent_nodes
 from .waiting import behind_service, behind_url, waits
 
@@ -26,6 +27,7 @@ CODES = (
     "workload.required_down",
     "workload.url_failed",
 )
+_OF_JOBS = ("workload.job_failed", "workload.required_down")
 _OF_SILENCE = ("node.not_ready", "host.unreachable", "node.object_missing", "kubelet.down")
 _OF_A_NODE = (
     *("node.storage_driver_missing", "kubelet.pods_stuck", "runtime.down", "node.takes_no_pods"),
@@ -43,8 +45,13 @@ def with_workload_causes(findings: tuple[Finding, ...], cluster: Cluster) -> tup
 
 
 def _followed(finding: Finding, findings: Sequence[Finding], cluster: Cluster) -> Finding:
-    account = accounts(cluster).get(finding.object) if finding.code in CODES and not finding.cause else None
-    return finding.following(cause_of(account, findings, cluster)) if account else finding
+    if finding.cause:
+        return finding
+    if finding.code in CODES and (account := accounts(cluster).get(finding.object)):
+        return finding.following(cause_of(account, findings, cluster))
+    if finding.code in _OF_JOBS and finding.object in job_accounts(cluster):
+        return finding.following(_of_servers(finding.object, findings, cluster))
+    return finding
 
 
 def _with_backend(finding: Finding, findings: Sequence[Finding], cluster: Cluster) -> Finding:
@@ -81,10 +88,18 @@ def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     others = [finding for finding in findings if finding.code not in CODES]
     if certain := next(_certain(account, others, cluster), None):
         return certain
-    for server in waits(cluster).get(account.workload.object, ()):
+    if cause := _of_servers(account.workload.object, findings, cluster):
+        return cause
+    return None if account.is_unrelated else next(_likely(account, others, cluster), None)
+
+
+def _of_servers(name: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
+    """Return the finding about the nearest server that the workload or Job with this object waits for, or None."""
+    for server in waits(cluster).get(name, ()):
+        others = [finding for finding in findings if finding.code not in CODES]
         if cause := _about(server, findings) or next(_certain(server, others, cluster), None):
             return cause
-    return None if account.is_unrelated else next(_likely(account, others, cluster), None)
+    return None
 
 
 def _about(account: Account, findings: Sequence[Finding]) -> Finding | None:

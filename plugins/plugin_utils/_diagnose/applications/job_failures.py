@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ..._inspect.applications.applications import STARTING, Job, Pod
-from ...model import Cluster
+from ..._inspect.applications.applications import STARTING, Job, Pod, Workload
+from ...model import Cluster, once
 from ..common.advice import Advice
 from ..common.failure_rules import search
 from ..common.sizes import age
+from .accounts import Account
 from .last_error import LastError, last_error
 from .outage_blame import HOUR
 from .outages import Outage, outages
@@ -16,7 +17,7 @@ from .recorded import dated_outages
 from .silence import silent_nodes
 from .wording import time_of
 
-__all__ = ["RUN_AGAIN", "advice_values", "evidence_of", "failure_of", "next_run_by", "outage_behind"]
+__all__ = ["RUN_AGAIN", "advice_values", "evidence_of", "failure_of", "job_accounts", "next_run_by", "outage_behind"]
 
 RUN_AGAIN = Advice("find out how far it has come, and let it run again", "kubectl -n {space} describe {job}")
 _LOST = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
@@ -28,13 +29,32 @@ def failure_of(job: Job, cluster: Cluster) -> str:
     """Say why the Job, or the CronJob's last run, has not succeeded. Return "" if it has, or if it is at work."""
     if job.failed:
         return _error(job, cluster).text or job.reason or "its last run has ended without success"
-    if job.kind == "Job" or job.is_suspended:
+    if job.is_suspended:
         return ""
-    if job.started and not any(_is_at_work(pod, cluster) for pod in job.pods):
+    is_idle = not any(_is_at_work(pod, cluster) for pod in job.pods)
+    if job.kind == "Job":
+        is_stuck = is_idle and any(pod.phase != "Failed" for pod in job.pods)  # otherwise, it is between two tries
+        return (_error(job, cluster).text or "it has no running pod") if is_stuck else ""
+    if job.started and is_idle:
         return _error(job, cluster).text or f"its run {job.run} has no running pod"
     working_since = max((outage.ended for outage in outages(cluster)), default=0)  # a missed run may be skipped
     is_overdue = job.is_overdue(int(cluster.now.timestamp()), working_since)
     return "no run is started, although one is due" if is_overdue else ""
+
+
+@once
+def job_accounts(cluster: Cluster) -> dict[str, Account]:
+    """Map the object of each Job or CronJob whose pod fails to an account, as if it were a workload of that pod."""
+    found = {}
+    for job in cluster.applications.jobs if cluster.applications else ():
+        if job.pods and not job.is_suspended and failure_of(job, cluster):
+            workload = Workload(job.kind, job.name, ready=0, wanted=1, pods=job.pods)
+            found[job.object] = Account(workload, _newest_pod(job), error=_error(job, cluster))
+    return found
+
+
+def _newest_pod(job: Job) -> Pod | None:
+    return max(job.pods, key=lambda pod: pod.created, default=None)
 
 
 def _is_at_work(pod: Pod, cluster: Cluster) -> bool:
@@ -46,7 +66,7 @@ def _is_at_work(pod: Pod, cluster: Cluster) -> bool:
 
 def _error(job: Job, cluster: Cluster) -> LastError:
     """Return the error of the run's newest pod."""
-    pod = max(job.pods, key=lambda pod: pod.created, default=None)
+    pod = _newest_pod(job)
     if pod is None:
         return LastError()
     if pod.node in silent_nodes(cluster):

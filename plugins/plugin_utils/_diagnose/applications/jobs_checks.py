@@ -10,6 +10,7 @@ from ..views.leases import lease_reporter
 from .job_failures import RUN_AGAIN, advice_values, evidence_of, failure_of, outage_behind
 from .required import required_jobs
 from .silence import why_stale
+from .waiting import signs
 
 __all__: list[str] = []
 
@@ -50,7 +51,7 @@ def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
             Found(
                 "warning",
                 f"{job.kind} {job.name} {what}: {failure}",
-                (f"{job.name}: {'; '.join(evidence_of(job, cluster))}",),
+                (f"{job.name}: {'; '.join(evidence_of(job, cluster))}", *signs(cluster, job.object)),
                 about=job.name,
                 object=job.object,
                 values=advice_values(job),

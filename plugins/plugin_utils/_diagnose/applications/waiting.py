@@ -12,10 +12,12 @@ from ...model import Cluster, once
 from ..common.failure_rules import search
 from ..workloads.roles import DNS, NETWORK, PROXY, role_of
 from .accounts import Account, accounts
+from .job_failures import job_accounts
 from .wording import title_of
 
-__all__ = ["Wait", "behind_service", "behind_url", "dated", "lacks", "waits"]
+__all__ = ["Wait", "behind_service", "behind_url", "dated", "lacks", "signs", "waits"]
 
+_SIGNS = 3  # servers that a finding names
 _HOST = r"[a-z0-9][a-z0-9.-]{0,252}"
 _WORD = re.compile(rf"(?<![\w.-]){_HOST}(?![\w-])")
 # A word that the line itself calls a server: by a port behind it, by its form, or by the words before it.
@@ -40,11 +42,11 @@ class Wait:
 
 @once
 def waits(cluster: Cluster) -> dict[str, tuple[Account, ...]]:
-    """Map the object of each workload that waits to the workload that it waits for, and to those behind that one.
+    """Map the object of each workload or Job that waits to the workload that it waits for, and to those behind that.
 
     Of workloads that wait for each other, one has no entry, so every chain has an end.
     """
-    open_waits = {name: [wait for wait in lacks(cluster, name) if wait.server] for name in accounts(cluster)}
+    open_waits = {name: [wait for wait in lacks(cluster, name) if wait.server] for name in _clients(cluster)}
     chains: dict[str, tuple[Account, ...]] = {name: () for name, own in open_waits.items() if not own}
     while left := [name for name in open_waits if name not in chains]:
         known = len(chains)
@@ -55,6 +57,12 @@ def waits(cluster: Cluster) -> dict[str, tuple[Account, ...]]:
         if len(chains) == known:
             chains[_first_of_cycle(left[0], open_waits, cluster)] = ()
     return {name: chain for name, chain in chains.items() if chain}
+
+
+@once
+def _clients(cluster: Cluster) -> dict[str, Account]:
+    """Return the accounts of all that may wait. A Job or a CronJob is never a server."""
+    return job_accounts(cluster) | accounts(cluster)
 
 
 def _first_of_cycle(name: str, open_waits: dict[str, list[Wait]], cluster: Cluster) -> str:
@@ -80,10 +88,16 @@ def dated(account: Account, cluster: Cluster) -> Account:
 
 @once
 def lacks(cluster: Cluster, name: str) -> tuple[Wait, ...]:
-    """Return the servers that the workload with this object lacks, the most certain first."""
-    account = accounts(cluster)[name]
+    """Return the servers that the workload or Job with this object lacks, the most certain first."""
+    if (account := _clients(cluster).get(name)) is None:
+        return ()
     found = _of_program(account, cluster) if _has_run(account) else _of_kubernetes(account, cluster)
     return tuple({wait.sign: wait for wait in found if wait.server is not account}.values())
+
+
+def signs(cluster: Cluster, name: str) -> list[str]:
+    """Return a line of evidence for each of the first servers that the workload or Job with this object lacks."""
+    return [f"{name.partition('/')[2]}: {wait.sign}" for wait in lacks(cluster, name)[:_SIGNS]]
 
 
 def _has_run(account: Account) -> bool:

@@ -79,7 +79,7 @@ def jobs_of(api: Api, paths: Sequence[str], query: Query) -> tuple[tuple[Job, ..
     successes = _successes(
         api, [one for one in cron_jobs if one.full_name in by_cron_job and not one.time("succeeded")]
     )
-    found += [_cron_job(one, by_cron_job.get(one.full_name, ()), successes, query.now) for one in cron_jobs]
+    found += [_cron_job(one, by_cron_job.get(one.full_name, ()), successes, query) for one in cron_jobs]
     required = [job for job in found if {job.object, job.name} & set(query.required)]
     suspects = [job for job in found if job not in required and _may_have_suffered(job, query)]
     suspects.sort(key=lambda job: (job.kind == "Job", job.started))
@@ -111,9 +111,9 @@ def _successes(api: Api, cron_jobs: Sequence[State]) -> dict[str, int]:
     return {f"{row.space}/{row.owner.name}": row.created for row in runs if row.owner is not None}
 
 
-def _cron_job(state: State, runs: Sequence[Job], successes: Mapping[str, int], now: int) -> Job:
+def _cron_job(state: State, runs: Sequence[Job], successes: Mapping[str, int], query: Query) -> Job:
     """Return the CronJob, with its newest run since the last success that has failed, or that has run for a while."""
-    succeeded, scheduled = state.time("succeeded"), state.time("scheduled")
+    succeeded, scheduled, now = state.time("succeeded"), state.time("scheduled"), query.now
     job = Job(
         "CronJob",
         state.full_name,
@@ -127,7 +127,10 @@ def _cron_job(state: State, runs: Sequence[Job], successes: Mapping[str, int], n
     lasting = [run for run in runs if run.run and not run.failed and job.succeeded < run.started < now - STARTING]
     if newest := max(failed or lasting, key=lambda run: run.started, default=None):
         return replace(job, run=newest.run, started=newest.started, failed=newest.failed, reason=newest.reason)
-    if 0 < succeeded < scheduled and "active" not in state.values:  # no failed Job is kept
+    # A run may leave no Job: failed ones are not kept, or the next run replaces it. An outage may skip runs.
+    __, last_outage = query.outages_between
+    follows_a_failure = bool(job.pause) and max(succeeded, last_outage) + job.pause + STARTING < scheduled
+    if 0 < succeeded < scheduled and ("active" not in state.values or follows_a_failure):
         return replace(job, started=scheduled, failed=scheduled)
     return job
 

@@ -220,3 +220,27 @@ def test_a_recovery_waits_for_one_more_run_of_a_frequent_cron_job(schedule, boot
 )
 def test_the_longest_pause_of_a_schedule(schedule, minutes):
     assert longest_pause(schedule) == minutes * 60
+
+
+@pytest.mark.parametrize("pod", [waiting("ImagePullBackOff", 20, "refused"), {"policy": "Never"}])
+def test_a_cron_job_whose_runs_replace_each_other_without_a_success_fails(pod):
+    def replaced(succeeded):
+        return dump(pod | {"created": 20}, started=20, failed=None, active=True, succeeded=succeeded)
+
+    assert [severity for severity, __ in found(replaced(BOOT + 70))] == ["warning"]
+    assert [severity for severity, __ in found(replaced(DAY), "cronjob/erp/dump", boot=0)] == ["critical"]
+    assert found(replaced(70), "cronjob/erp/dump") == []
+    assert found(replaced(DAY), "cronjob/erp/dump", boot=100) == []  # its first run after a long outage
+
+
+def test_a_required_job_whose_pod_cannot_start_fails():
+    def migration(age, pod):
+        return Site().job("erp/migrate", pod | {"created": age}, started=age)
+
+    no_image = waiting("ImagePullBackOff", 20, "refused")
+    assert found(migration(HOUR, no_image), "job/erp/migrate") == [
+        ("critical", "the required Job erp/migrate fails: ImagePullBackOff: refused")
+    ]
+    assert found(migration(20, no_image), "job/erp/migrate") == []
+    assert found(migration(HOUR, {"policy": "Never"}), "job/erp/migrate") == []
+    assert found(migration(3 * HOUR, no_image)) == []

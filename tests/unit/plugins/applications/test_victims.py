@@ -7,7 +7,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing, quiet_cluster, waiting
+from builders.applications import DAY, HOUR, Site, booted, crash_loop, crashing, ended, quiet_cluster, waiting
 from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.pod_logs import (
@@ -419,3 +419,55 @@ def test_the_line_about_the_damage_is_quoted_instead_of_those_that_follow_from_i
     log = ("[ERROR] Bad magic header in tc log", "[ERROR] Can't init tc log", "[ERROR] Aborting")
     finding = finding_about(after_cut().workload("StatefulSet", "erp/pg", crashes(*log)).read(), PG)
     assert (finding.reason, finding.refs[0]) == (log[0], RUNBOOK)
+
+
+DUMP = "cronjob/erp/dump"
+
+
+def with_dump(site, *log, **cron_job):
+    """Add a CronJob that has worked until the cut, and whose last run has logged these lines."""
+    site.cron_job("erp/dump", "* * * * *", **{"scheduled": 40, "succeeded": HOUR + 70, **cron_job})
+    pod = ended(35, "Error", 1, began=39) | {"log": log}
+    return site.job("erp/dump-9", pod, started=40, failed=30, owner="CronJob/dump")
+
+
+def after_boot(site, *required):
+    return site.read(changed(quiet_cluster(), "w1", "kubelet", active_for=HOUR), required_workloads=list(required))
+
+
+@pytest.mark.parametrize("required", [(), (DUMP,)])
+def test_a_cron_job_stands_below_the_database_that_its_error_names(required):
+    cluster = after_boot(with_dump(erp({}), f"pg_dump: error: {REFUSED}"), *required)
+    assert causes(cluster) == {PG: "", DUMP: PG}
+    assert "its error names the Service erp/sql" in " ".join(finding_about(cluster, DUMP).evidence)
+    assert "problem 2" not in screen(cluster)
+
+
+def test_a_job_stands_below_the_end_of_its_chain():
+    pod = ended(HOUR - 60, "Error", 1, began=HOUR - 50) | {"log": ["dial tcp front:80: connection refused"]}
+    site = add_service(erp(crashes(REFUSED)), "erp/front", "app=front", "10.96.7.8")
+    site.job("erp/migrate", pod, started=HOUR - 45, failed=HOUR - 65)
+    assert causes(after_boot(site)) == {PG: "", FRONT: PG, "job/erp/migrate": FRONT}
+
+
+def test_a_cron_job_with_a_fault_of_its_own_or_a_suspended_one_is_no_victim():
+    own = told_to_use(with_dump(erp({}), "pg_dump: error: No space left on device"), "erp/dump-9-0", "erp/sql")
+    suspended = with_dump(erp({}), REFUSED, suspend=True)
+    assert causes(after_boot(own, DUMP)) == causes(after_boot(suspended, DUMP)) == {PG: "", DUMP: ""}
+
+
+def test_the_database_of_a_required_cron_job_gets_a_finding():
+    site = add_service(Site(), "erp/sql", "app=pg").workload("StatefulSet", "erp/pg", crashing(crash_loop(DAY)))
+    cluster = with_dump(site, REFUSED).read(required_workloads=[DUMP])
+    assert causes(cluster) == {PG: "", DUMP: PG}
+    assert finding_about(cluster, PG).code == "workload.needed_down"
+
+
+def test_the_log_of_a_failed_job_is_only_read_while_a_workload_has_a_critical_finding():
+    def to_read(site):
+        site.words.clear()
+        cluster = after_boot(site)
+        return [pod.name for pod in unread_pods(cluster, diagnosed(cluster).findings)]
+
+    assert to_read(with_dump(erp({}))) == ["erp/pg-0", "erp/dump-9-0"]
+    assert to_read(with_dump(after_cut())) == []
