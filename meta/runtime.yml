@@ -103,6 +103,7 @@ plugin_routing:
     runtime_cgroup: {redirect: kuberevive.cluster.step}
     runtime_config: {redirect: kuberevive.cluster.step}
     runtime_database: {redirect: kuberevive.cluster.step}
+    runtime_reopen: {redirect: kuberevive.cluster.step}
     runtime_start: {redirect: kuberevive.cluster.step}
     service_start: {redirect: kuberevive.cluster.step}
     shutdown_end: {redirect: kuberevive.cluster.step}

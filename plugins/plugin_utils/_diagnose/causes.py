@@ -23,6 +23,7 @@ from .applications.following import CODES as OF_WORKLOADS
 from .common.health_tests import with_breakers
 from .common.node_gates import is_critical, is_out_of_inodes
 from .comparisons.files import held_files
+from .comparisons.hidden import FOLLOWS, STORE_HIDDEN, hidden_stores
 from .edits.components import COMPONENTS_OF, RUNTIME
 from .edits.failure import Failure, failure_of
 from .holders.taken import RESOURCE_TAKEN, is_consequence
@@ -93,7 +94,8 @@ def link(
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        found = f.cause or _of_its_pods(f, claimed) or _taken_resource(f, blocked, cluster)
+        found = f.cause or _hidden_store(f, first, cluster)
+        found = found or _of_its_pods(f, claimed) or _taken_resource(f, blocked, cluster)
         found = found or _wrong_setting(f, first, cluster)
         found = found or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
         found = found or _cause(f, first, cluster, causes)
@@ -115,6 +117,13 @@ def _wrong_setting(finding: Finding, first: dict[tuple[str, str, str], str], clu
     """Return the id of the finding about the setting at which this finding's error points, or ""."""
     cause = first.get((WRONG_SETTING, "same", finding.host), "")
     return cause if cause and is_explained(finding, cluster) else ""
+
+
+def _hidden_store(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:
+    """Return the id of the finding about a hidden store that explains this finding, or ""."""
+    cause = first.get((STORE_HIDDEN, "same", finding.host), "")
+    stores = hidden_stores(cluster, finding.host) if cause else ()
+    return cause if any(finding.code in FOLLOWS[store.component] for store in stores) else ""
 
 
 def _held_file(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:

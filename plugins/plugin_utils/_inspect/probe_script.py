@@ -67,6 +67,7 @@ _MORE = {
     "addon_objects": _PLAIN,
     "pki": ("identity",),
     "proxy_age": ("packets",),
+    "held": ("hidden_store",),
     "kubelet": ("churn",),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "controllers": ("fields",),

@@ -11,8 +11,8 @@ argument_specs:
         description:
           - The consents that you give.
           - 'These matter to the repairs of this entry point: C(config.correct), C(config.recreate), C(config.revert),
-            C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(runtime.cgroup_driver), C(runtime.database_corrupted),
-            C(volume.wrong_disk=HOST:VOLUME).'
+            C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(repair.apply=runtime_reopen),
+            C(runtime.cgroup_driver), C(runtime.database_corrupted), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:

@@ -11,11 +11,13 @@ from ..common.failure_rules import cleaned
 from ..edits.components import RUNTIME
 from ..host.symptoms import PODS, component_of
 from ..views.comparisons import differences_of
+from .hidden import REOPEN, hidden_stores
 from .pointing import errors_on, names
 
 __all__ = ["HeldFile", "held_files", "restart_helps", "to_restart"]
 
 _RESTARTS = {
+    RUNTIME: REOPEN,
     "kubelet": "kubelet_relist",
     "etcd": "etcd_restart",
     "kube-apiserver": "component_restart",
@@ -42,12 +44,13 @@ class HeldFile:
 
 @once
 def held_files(cluster: Cluster, host: str) -> tuple[HeldFile, ...]:
-    """Return the files of the host's components that differ from their paths."""
+    """Return the files of the host's components that differ from their paths, except those of a hidden store."""
     found = []
+    hidden = {store.component for store in hidden_stores(cluster, host)}
     for difference in differences_of(cluster, "files", host):
         program, __, path = difference.thing.partition(" ")
         component = component_of(program)
-        if cluster.would(_RESTARTS.get(component, ""), host):
+        if component in hidden or cluster.would(_RESTARTS.get(component, ""), host):
             continue
         parties = (component, PODS) if component in ("kubelet", RUNTIME) else (component,)
         own = [error.text for error in errors_on(cluster, host) if error.of in parties and names(error.text, path)]

@@ -1,4 +1,4 @@
-"""When a comparison is due. Each occasion is a sign in the facts that every run has, and never a finding. Pure."""
+"""When a comparison is due. Each occasion is a sign in the facts that every run has, or a failure. Pure."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from ..common.clues import SYMPTOM_CODES
 from ..views.comparisons import comparison_of
 from ..views.leases import heartbeats
 from ..views.working_apiservers import serving
+from .hidden import FOLLOWS, pods_without_container
 
 __all__ = [
     "FOLLOWING",
@@ -41,6 +42,9 @@ def due_comparisons(
     reachable = [node.name for node in cluster.hosts if node.reachable and not node.distribution]
     failing = {f.host for f in findings if f.code in SYMPTOM_CODES and f.severity == "critical" and not f.cause}
     failing |= {symptom.host for symptom in symptoms}
+    # What a hidden store causes looks like a fault with a repair of its own, which would write to that store.
+    of_stores = {f.host for f in findings if any(f.code in codes for codes in FOLLOWS.values())}
+    of_stores |= {node.name for node in cluster.nodes if pods_without_container(node)}
     # One stale view is a reason to doubt all others.
     is_general = may_have_gone_back(cluster) or bool(stale_hosts(cluster))
     masters = [node.name for node in serving(cluster) if node_object(cluster, node.name)]
@@ -50,7 +54,7 @@ def due_comparisons(
         "cache": masters if is_general or symptoms else [],
         "pods": [node.name for node in clients if is_general or symptoms or _is_behind(node, cluster)],
         "services": [node.name for node in clients if is_general or symptoms],
-        "files": [host for host in reachable if host in failing],
+        "files": [host for host in reachable if host in failing or host in of_stores],
         "limits": [host for host in reachable if host in failing],
     }
     for subject, hosts in wanted.items():

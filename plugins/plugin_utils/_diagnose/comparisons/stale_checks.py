@@ -13,8 +13,10 @@ from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, 
 from ..common.enumerations import briefly
 from ..common.grouping import grouped
 from ..common.shared_causes import KUBELET_CUT_OFF
+from ..edits.components import RUNTIME
 from ..views.comparisons import comparison_of, differences_of
 from .files import held_files
+from .hidden import STORE_HIDDEN, HiddenStore, hidden_stores, pods_without_container
 from .occasions import may_have_gone_back
 from .stale import break_for, described
 
@@ -163,3 +165,59 @@ def _file_outdated(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield Found("critical", summary, tuple(dict.fromkeys(file.error for file in files)), about=component)
     if not blamed:
         yield Ok()
+
+
+@check(
+    "host.store_hidden",
+    headline="a mount has changed below a running container runtime or kubelet",
+    on="machines",
+    needs=("host",),
+    at_boot="may_pass",
+    breaks=("start_pod@here",),
+    runbooks=("a-file-system-is-not-mounted",),
+    advice=(
+        Advice("mount the same disk at {removed_mount} again", "lsblk -f; grep -F {removed_mount} /etc/fstab"),
+        Advice(
+            "unmount the empty disk from {empty_mount}; copy the store to that disk while the node is drained",
+            "findmnt {empty_mount}; ls -la {empty_mount}",
+        ),
+        Advice(
+            "make sure that {late_mount} has the right files, add RequiresMountsFor={late_mount} to {unit}.service, "
+            "drain the node, and reboot it",
+            "findmnt {late_mount}; ls -la {late_mount}; systemctl cat {unit}",
+        ),
+    ),
+)
+def _store_hidden(node: Node, cluster: Cluster) -> Iterator[Verdict]:
+    """The directory of the container runtime or of the kubelet was
+    [mounted or unmounted](causes.md#a-mount-hides-a-store) after that daemon had started.
+
+    Repair: `runtime_reopen`, with consent: stops the node's pods and restarts the runtime. None for the kubelet.
+    """
+    made = comparison_of(cluster, "files", node.name)
+    if made is None or made.unread:
+        yield NotApplicable(made.unread if made else _UNCOMPARED)
+        return
+    stores = hidden_stores(cluster, node.name)
+    for store in stores:
+        placeholder = {"hidden": "late_mount", "empty": "empty_mount", "unmounted": "removed_mount"}[store.state]
+        yield Found(
+            "critical",
+            _what_is_hidden(store),
+            (f"{store.program} still has the earlier {store.path}",),
+            cause=f"{STORE_HIDDEN}@{node.name}",
+            about=store.component,
+            explains=pods_without_container(node) if store.component == RUNTIME else (),
+            values={placeholder: store.mount, "unit": store.program.replace("dockerd", "docker")},
+        )
+    if not stores:
+        yield Ok()
+
+
+def _what_is_hidden(store: HiddenStore) -> str:
+    if store.component != RUNTIME:
+        return f"{store.mount} was mounted after pods had started, and hides their volumes from the kubelet"
+    if store.state == "unmounted":
+        return f"{store.mount} was unmounted while {store.program} was running, so it sees only half of its store"
+    disk = "a disk without a store" if store.state == "empty" else "a disk"
+    return f"{disk} was mounted on {store.mount} after {store.program} had started, so it sees only half of its store"

@@ -106,10 +106,22 @@ kr_held_by() {
   kr_held_mounts "$1" "$process" "${2:-}"
 }
 
+# kr_held_store PROGRAM: report the store of a daemon if a mount hides it, and the pods that depend on it.
+kr_held_store() {
+  local hidden
+  hidden=$(kr_hidden_store "$1")
+  [ -n "$hidden" ] || return 0
+  kr_val store "$1 $hidden"
+  kr_val pods "$(kr_running_pods | tr '\n' ' ')"
+}
+
 kr_section_held() {
   local daemon
   kr_held_node
-  for daemon in kubelet containerd dockerd crio; do kr_held_by "$daemon"; done
+  for daemon in kubelet containerd dockerd crio; do
+    kr_held_store "$daemon"
+    kr_held_by "$daemon"
+  done
   kr_held_by etcd "$ETCD_MANIFEST"
   kr_held_by kube-apiserver "$APISERVER_MANIFEST"
   kr_held_by kube-controller-manager "$KCM_MANIFEST"

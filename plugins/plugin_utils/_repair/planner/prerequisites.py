@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterator
 
 from ..._diagnose.accepted import ACCEPT
 from ..._diagnose.common.health_tests import SYMPTOMS
+from ..._diagnose.comparisons.hidden import FOLLOWS, STORE_HIDDEN, hidden_stores
 from ..._diagnose.starting import exits, has_failed, is_restarted_in_vain
 from ...model import Cluster, Finding, Refusal, Step
 from .. import registry
@@ -31,7 +32,8 @@ def skip_futile_steps(
     kept, skipped = [], []
     for step in steps:
         after[step.host].pop(0)
-        no = _without_prerequisite(step, cluster, known, planned, refused)
+        no = _in_hidden_store(step, cluster)
+        no = no or _without_prerequisite(step, cluster, known, planned, refused)
         no = no or _before_its_cause(step, cluster, known, refused)
         no = no or _beside_other_cause(step, findings)
         if no is None and step.host not in changing:
@@ -46,6 +48,15 @@ def skip_futile_steps(
             refused[step.kind, step.host] = decided
             skipped.append(decided)
     return kept, skipped
+
+
+def _in_hidden_store(step: Step, cluster: Cluster) -> Refusal | None:
+    """Return a refusal if the step repairs what a hidden store explains: it would write to the wrong half."""
+    for store in hidden_stores(cluster, step.host):
+        if not set(step.codes).isdisjoint(FOLLOWS[store.component]):
+            reason = f'"{step.title}" is skipped: {STORE_HIDDEN} must be repaired first'
+            return Refusal(step.kind, step.host, step.codes, reason, later=True)
+    return None
 
 
 def _without_prerequisite(

@@ -1,6 +1,9 @@
 # shellcheck shell=sh
 # Remove the exited containers of Kubernetes whose own layer or sandbox Docker has lost.
 # Writes only: those containers; their logs are moved.
+# Needs: whole_store.sh
+
+kr_need_whole_store docker
 
 # List each container as ID:SANDBOX. For a sandbox itself, SANDBOX is empty.
 kr_exited=$(kr_limit 60 docker ps -a --no-trunc -f label=io.kubernetes.docker.type -f status=exited -f status=created \

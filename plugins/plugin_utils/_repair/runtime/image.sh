@@ -15,7 +15,7 @@
 # there   report whether KR_ARG_IMAGE is there, its ID, and the processor
 # KR_ARG_ONLY: the image is for a held manifest, and no other images have to follow.
 # KR_ARG_OWN: the image is of an application that the node had before, and is not pinned.
-# Needs: kubelet_lib.sh
+# Needs: kubelet_lib.sh whole_store.sh
 # Requires: do runtime
 # Optional: apiserver_manifest file held_dir id image machine manifest only own peer
 
@@ -215,7 +215,7 @@ kr_said_there() {
 kr_is_damaged() {
   local said
   KR_ARG_IMAGE=$(kr_images_in "$KR_ARG_HELD_DIR/${2##*/}" | head -n 1)
-  [ -n "$KR_ARG_IMAGE" ] && kr_there || return 1
+  [ -n "$KR_ARG_IMAGE" ] && kr_there && kr_store_is_whole "$KR_ARG_RUNTIME" || return 1
   kr_rt_discard kuberevive-version
   said=$(kr_rt_run "$KR_ARG_IMAGE" kuberevive-version "$1" --version 2>&1) && return 1
   kr_rt_discard kuberevive-version
@@ -249,4 +249,5 @@ kr_finish() {
 
 kr_drop() { rm -f "$KR_ARG_FILE"; }
 
+case $KR_ARG_DO in load | replace | pull | trial) kr_need_whole_store "$KR_ARG_RUNTIME" ;; esac
 case $KR_ARG_DO in there) kr_said_there ;; *) "kr_$KR_ARG_DO" ;; esac

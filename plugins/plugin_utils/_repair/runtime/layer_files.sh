@@ -5,7 +5,7 @@
 #         With KR_ARG_ARE_BLOBS, the runtime then reads the records of KR_ARG_IMAGE again
 # A container that runs keeps the files that it has opened.
 # Writes only: files of an image that differ from the image.
-# Needs: layer_lib.sh
+# Needs: layer_lib.sh whole_store.sh
 # Requires: do runtime
 # Optional: archive are_blobs directory files image source
 
@@ -34,6 +34,7 @@ kr_layer_extract() { umask 022; kr_layer_tar -xpf "$KR_ARG_ARCHIVE"; }
 
 kr_layer_unpack() {
   local bytes
+  kr_need_whole_store "$KR_ARG_RUNTIME"
   kr_has_gnu_tar || kr_refuse no_tar "GNU tar is not installed, so no file of $KR_ARG_IMAGE can be unpacked"
   (umask 022 && mkdir -p "$KR_ARG_DIRECTORY") || kr_fail "could not create $KR_ARG_DIRECTORY"
   kr_largest "$KR_ARG_ARCHIVE"

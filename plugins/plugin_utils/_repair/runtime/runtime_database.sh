@@ -5,7 +5,7 @@
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
 # If the runtime does not start, report its crash (with the probe's kr_crash_words).
-# Needs: kubelet_lib.sh runtime_lib.sh runtime.sh
+# Needs: kubelet_lib.sh runtime_lib.sh runtime.sh whole_store.sh
 # Optional: addresses daemon docker_root part root shared supplied unit
 KR_OLD_DATA=$KR_ARG_ROOT/kuberevive-$KR_RUN
 
@@ -69,6 +69,7 @@ kr_free_addresses() {
   mkdir -p "$KR_OLD_DATA/addresses" && mv "$@" "$KR_OLD_DATA/addresses/" && kr_did "freed $# addresses of its pods"
 }
 
+kr_need_whole_store "$KR_ARG_UNIT"
 # The runtime would forget running containers, and the kubelet would start all of them a second time.
 if kr_shims; then
   kr_refuse containers_run \

@@ -68,7 +68,8 @@ def test_a_healthy_cluster_is_not_compared(profile):
         ({"waiting": (WaitingPod("shop/a", "Pending", 30),)}, ["pods@w1"]),
         ({"waiting": (WaitingPod("shop/a", "Terminating", 900),)}, ["pods@w1"]),
         ({"unlisted": ("1-2",)}, ["pods@w1"]),
-        ({"waiting": (WaitingPod("shop/a", "Pending", 2), WaitingPod("shop/b", "ImagePullBackOff", 900))}, []),
+        ({"waiting": (WaitingPod("shop/a", "Pending", 2), WaitingPod("shop/b", "CrashLoopBackOff", 900))}, []),
+        ({"waiting": (WaitingPod("shop/b", "ImagePullBackOff", 900),)}, ["files@w1"]),
     ],
 )
 def test_a_sign_of_one_kubelet_only_compares_that(facts, expected):
