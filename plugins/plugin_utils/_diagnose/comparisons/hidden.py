@@ -49,7 +49,10 @@ class HiddenStore:
 
 @once
 def hidden_stores(cluster: Cluster, host: str) -> tuple[HiddenStore, ...]:
-    """Return the hidden stores of the host's kubelet and of that kubelet's runtime."""
+    """Return the hidden stores of the host's kubelet and of that kubelet's runtime.
+
+    Every inspection compares etcd's data directory: see etcd.data_not_kept.
+    """
     if (made := comparison_of(cluster, "files", host)) is None:
         return ()
     runtime = cluster.node(host).runtime

@@ -16,7 +16,7 @@ from ..views import etcd_membership as view
 from ..views.backups import restore_consent
 from ..views.etcd_access import closed, no_reference
 from ..views.etcd_corruption import agreement, alarmed, must_be_compared, revision_lines, why_not_compared
-from ..views.etcd_unused import runs_elsewhere, unused_data
+from ..views.etcd_unused import list_both, runs_elsewhere, unused_data
 from ..views.etcd_volume import unmounted
 from ..views.rbac import started_empty
 from ..views.rbac import view as role_view
@@ -384,7 +384,7 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
             (volumes, *unused, *copies, f"mount the directory, or correct the flag; {save}"),
         )
     if why := runs_elsewhere(node):
-        return Found("critical", why, _both_copies(facts, save))
+        return Found("critical", why, (*_both_copies(facts, save), *list_both(facts)))
     # A unit may run it in a container, where its paths mean something else.
     is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable
     if facts.status is not None and is_known and not facts.wal_files and not facts.manifest_held:

@@ -13,7 +13,7 @@ from ..._inspect.host.host import MissingMount
 from ..._inspect.text.paths import is_below
 from ...model import Cluster, Node
 
-__all__ = ["below_mounts", "missing_mounts", "places", "runs_elsewhere", "unsearched", "unused_data"]
+__all__ = ["below_mounts", "list_both", "missing_mounts", "places", "runs_elsewhere", "unsearched", "unused_data"]
 
 
 def places(facts: EtcdFacts) -> tuple[str, ...]:
@@ -41,6 +41,17 @@ def runs_elsewhere(node: Node) -> str:
         why = f"runs on files that were {'deleted' if other.is_deleted else 'moved or unmounted'} after its start"
     shows = "other data" if facts.wal_files else "no data"
     return f"etcd on {node.name} {why}: {facts.data_dir} shows {shows}"
+
+
+def list_both(facts: EtcdFacts) -> tuple[str, ...]:
+    """Return the command that lists the data below a later mount beside the data on it, if there is such a mount."""
+    if facts.other_data is None or not facts.other_data.mount:
+        return ()
+    above = posixpath.dirname(facts.other_data.mount)
+    shown = facts.data_real or f"{facts.data_dir}/member"
+    hidden = posixpath.join("/mnt/below", posixpath.relpath(shown, above))
+    uncover = f"mkdir -p /mnt/below && mount --bind {shlex.quote(above)} /mnt/below"
+    return (f"to see both data directories: {uncover} && ls -lR {shlex.join((hidden, shown))}",)
 
 
 def unused_data(cluster: Cluster) -> tuple[str, ...]:

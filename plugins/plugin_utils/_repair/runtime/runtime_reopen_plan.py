@@ -71,7 +71,10 @@ def _choice(title: str, store: HiddenStore) -> Choice:
         is_proposed=True,
         consent=to_apply(REOPEN),
         loses=tuple(loses),
-        keeps=(f"the hidden files below {store.mount}", "all volumes" if store.pods else "all pods: none runs here"),
+        keeps=(
+            f"the hidden files below {store.mount}",
+            "all volumes" if store.pods else "all pods, because none of them runs now",
+        ),
         risks=tuple(risks),
         leaves=(f"add RequiresMountsFor={store.mount} to the runtime's unit, or the next boot may repeat this",),
     )
