@@ -111,6 +111,8 @@ def test_an_etcd_that_runs_on_the_real_data_keeps_running(count, member, words):
     assert (codes(findings), steps) == (["etcd.data_not_kept@m1"], ())
     assert words in refusal.reason
     assert lacks(subject.node("m1"), subject, "etcd"), "no other repair restarts it"
+    command = "mount --bind /var/lib /mnt/below && ls -lR /mnt/below/etcd/member /var/lib/etcd/member"
+    assert any(line.endswith(command) for line in findings[0].evidence) == bool(member["other_data"].mount)
 
 
 @pytest.mark.parametrize(("commit", "is_replaced"), [(1600, False), (1, True)])
