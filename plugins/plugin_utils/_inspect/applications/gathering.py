@@ -7,13 +7,17 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ..health_tests.pod_requests import CANARY
+from ..lists import why_unread
 from . import objects, tables
 from .applications import Applications
 from .asking import EXAMINED, Api, Query, Unread
+from .controllers import data_owners_of, other_controllers, worth_reading
 from .examining import counted, examined, is_ready, pod_facts
+from .jobs import JOB_TABLES, job_paths, jobs_of
+from .lookup import paths_of
 from .owners import other_workloads, unexplained
 from .services import services_beside
-from .tables import BUILT_IN, OVERVIEW, Row
+from .tables import BUILT_IN, KEPT, OVERVIEW, Row
 
 __all__ = ["Api", "Query", "gather"]
 
@@ -31,7 +35,9 @@ def gather(api: Api, query: Query) -> Applications:
 
 
 def _gathered(api: Api, query: Query) -> Applications:
-    listed = api.rows([*OVERVIEW, *(("Pod", path) for path in tables.on_nodes(query.silent))])
+    of_silent_nodes = (("Pod", path) for path in tables.on_nodes(query.silent))
+    listed, further = api.rows_and_tables([*OVERVIEW, *of_silent_nodes], [*KEPT, *JOB_TABLES])
+    kept_tables, job_tables = further[: len(KEPT)], further[len(KEPT) :]
     *of_kinds, sets, unlabelled, stopped, of_revisions, of_hashes = listed[: len(OVERVIEW)]
     built_in = [row for rows in of_kinds for row in rows if _is_application(row)]
     stranded = (pod for rows in listed[len(OVERVIEW) :] for pod in rows if pod.node in query.silent)
@@ -40,7 +46,14 @@ def _gathered(api: Api, query: Query) -> Applications:
     doubted = {pod.workload for pod in (*stranded, *crashed)}
 
     loose = _loose_pods(api, built_in, [*unlabelled, *stopped], [*of_revisions, *of_hashes])
-    others = other_workloads(api, loose, sets, query)
+    data_owners = data_owners_of((row for table in kept_tables for row in tables.rows_of("", table)), loose)
+    asked, of_jobs = worth_reading(data_owners, loose, query), job_paths(job_tables, query)
+    api.state_lists([*of_jobs, *paths_of(api, asked).values()])  # one round for both
+    others = other_workloads(api, loose, sets, asked, query)
+    controllers = other_controllers(api, data_owners, others, query)
+    others += controllers.rows
+    if query.names is not None:  # what stands for a required controller is required, too
+        query = replace(query, names={*query.names, *(name.split("/")[2] for name in controllers.above)})
     doubted |= {row.object for row in others if not all(is_ready(pod, query) for pod in row.members)}
     # The operator may also name a single pod of a controller.
     single = (pod for pod in loose if pod.owner is not None and pod.name in (query.names or ()))
@@ -50,13 +63,19 @@ def _gathered(api: Api, query: Query) -> Applications:
     short.sort(key=lambda row: (row.name not in (query.names or ()), row.ready > 0, row.object))
     detailed = examined(api, [*_first(short, has_ended=False), *_first(short, has_ended=True)], query)
     workloads = [detailed.get(row.object) or counted(row) for row in rows]
+    workloads = [replace(workload, controllers=controllers.above.get(workload.object, ())) for workload in workloads]
     kept = (w for w in workloads if not w.runs or query.names is None or w.name.partition("/")[2] in query.names)
     images = {container.image for workload in workloads for pod in workload.pods for container in pod.containers}
     running = (row for row in built_in if row.wanted and row.ready >= row.wanted)
+    jobs, jobs_unread = jobs_of(api, of_jobs, query)
+    why = why_unread(kept_tables)
     found = Applications(
         total=sum(row.wanted > 0 for row in (*built_in, *others)),
         workloads=tuple(kept),
         images_that_run=tuple(sorted(images & {image for row in running for image in row.images})),
+        jobs=jobs,
+        jobs_unread=jobs_unread,
+        unknown=controllers.unknown | ({"a controller without a pod": why} if why else {}),
     )
     return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, query)))
 
