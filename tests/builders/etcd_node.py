@@ -77,6 +77,8 @@ class Node:
             "process.sh",
             "unit_hold.sh",
             "etcd_hold.sh",
+            "hidden_store.sh",
+            "whole_store.sh",
             "image_pin.sh",
             "etcd_user.sh",
             *script.split(),

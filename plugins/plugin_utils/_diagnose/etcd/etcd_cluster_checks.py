@@ -384,7 +384,7 @@ def data_not_kept(node: Node, cluster: Cluster) -> Verdict:
             (volumes, *unused, *copies, f"mount the directory, or correct the flag; {save}"),
         )
     if why := runs_elsewhere(node):
-        return Found("critical", why, (*_both_copies(facts, save), *list_both(facts)))
+        return Found("critical", why, _both_copies(facts, save))
     # A unit may run it in a container, where its paths mean something else.
     is_known = facts.manifest is not None and facts.parses and facts.data_flag and not facts.data_unreadable
     if facts.status is not None and is_known and not facts.wal_files and not facts.manifest_held:
@@ -402,10 +402,16 @@ def _both_copies(facts: EtcdFacts, save: str) -> tuple[str, ...]:
     running = f"is at revision {facts.status.revision}" if facts.status else "does not answer"
     running += "" if facts.objects is None else f", and has {facts.objects} objects"
     if not facts.wal_files:
-        return (f"the running etcd {running}", f"{facts.wal_dir} has no *.wal file: etcd would start empty", save)
+        return (
+            f"the running etcd {running}",
+            f"{facts.wal_dir} has no *.wal file: etcd would start empty",
+            *list_both(facts),
+            save,
+        )
     return (
         f"the running etcd {running}",
         f"{facts.data_dir} has a database at revision {other.shown_revision or 'unknown'}, which is not in use",
+        *list_both(facts),
         save if other.is_deleted else "nothing is lost: both copies are on the node",
     )
 

@@ -250,4 +250,4 @@ kr_finish() {
 kr_drop() { rm -f "$KR_ARG_FILE"; }
 
 case $KR_ARG_DO in load | replace | pull | trial) kr_need_whole_store "$KR_ARG_RUNTIME" ;; esac
-case $KR_ARG_DO in there) kr_said_there ;; *) "kr_$KR_ARG_DO" ;; esac
+case $KR_ARG_DO in there) kr_said_there ;; trial) kr_test_image ;; *) "kr_$KR_ARG_DO" ;; esac

@@ -3,7 +3,7 @@
 # stopped first: the other database does not know them, so they would run on beside their successors. None is removed,
 # because the runtime would then delete the layers on the mount that its hidden database does not know.
 # KR_ARG_PODS: the running pods that the question has named. KR_ARG_MOUNT: the later mount.
-# Needs: kubelet_lib.sh restart.sh runtime_lib.sh whole_store.sh
+# Needs: crictl.sh kubelet_lib.sh restart.sh runtime_lib.sh whole_store.sh
 # Requires: mount runtime unit
 # Optional: healthz pods
 
@@ -49,7 +49,7 @@ kr_has_host_ports() {
 
 # kr_may_stop_all: refuse unless all that runs can be stopped, and will be started again.
 kr_may_stop_all() {
-  local reboot
+  local reboot alive
   reboot="add RequiresMountsFor=$KR_ARG_MOUNT to $KR_ARG_UNIT.service, drain the node, and reboot it"
   ! kr_has_strangers || kr_refuse other_owner "$KR_ARG_UNIT runs containers that are not those of Kubernetes: $reboot"
   if kr_find_own etcd static || kr_find_own kube-apiserver static; then
@@ -58,8 +58,8 @@ kr_may_stop_all() {
   if [ -z "$KR_ARG_PODS" ] && [ -n "$(kr_running_pods)" ]; then
     kr_refuse changed "pods have started on this node since the inspection: run again"
   fi
-  KR_ALIVE=$(kr_alive) || kr_refuse no_list "the containers of this node could not be listed: $reboot"
-  [ -n "$KR_ALIVE" ] || return 0
+  alive=$(kr_alive) || kr_refuse no_list "the containers of this node could not be listed: $reboot"
+  [ -n "$alive" ] || return 0
   kr_rt_find_client || kr_refuse no_client "this node has no client that can stop a container: $reboot"
   # Only the runtime's CRI service has the network plugin remove these rules.
   if [ "$KR_CLIENT" != crictl ] && kr_has_host_ports; then
@@ -106,12 +106,7 @@ kr_restart_daemons() {
 }
 
 kr_runtime_reopen() {
-  local states kubelet
-  states=$(kr_half_store "$KR_ARG_RUNTIME" | awk '{ print $1 }' | sort -u)
-  [ -n "$states" ] || return 0
-  [ "$states" = hidden ] || kr_refuse changed "$KR_ARG_MOUNT no longer shows a store: run again"
-  kr_may_stop_all
-  kr_no_obstacle
+  local kubelet
   kubelet=$(kr_unit_activity kubelet)
   case $kubelet in
     active | activating)
@@ -127,4 +122,9 @@ RequiresMountsFor=$KR_ARG_MOUNT under [Unit]. The earlier store still takes spac
   trap - EXIT
   kr_new_kubelet ", so that it starts the pods from the mounted store" "$KR_ARG_HEALTHZ"
 }
+
+[ "$(kr_half_store "$KR_ARG_RUNTIME" | awk '{ print $1 }' | sort -u)" = hidden ] ||
+  kr_refuse changed "the mount at $KR_ARG_MOUNT has changed since the inspection: run again"
+kr_may_stop_all </dev/null
+kr_no_obstacle
 kr_runtime_reopen </dev/null
