@@ -5,6 +5,7 @@ from __future__ import annotations
 import fcntl
 import hashlib
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -19,7 +20,7 @@ from kr_lab.host import LabError, each, remove_tree, say
 from kr_lab.images import write_image
 from kr_lab.recipes import RECIPES, Plan, Recipe, load_plan, load_recipe, profile_names
 
-__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_image", "ensure_profile", "ensure_program"]
+__all__ = ["CACHE", "CONTROL_PLANE", "Profile", "ensure_image", "ensure_profile", "ensure_program", "ensure_tree"]
 
 
 def _cache() -> Path:
@@ -139,9 +140,23 @@ def _build_go(recipe: Recipe, place: Path) -> None:
             say(f"building {recipe.title} {binary} ({number}/{len(recipe.packages)}) …")
             _run(recipe, [go, "build", *flags, "-o", str(place / "bin" / binary), package], recipe.folder, env)
     for target, source in recipe.sources.items():
-        module, _, folder = source.rpartition("/")
+        module = _module_of(recipe, source)
         home = _run(recipe, [go, "list", "-m", "-f", "{{.Dir}}", module], recipe.folder, env).strip()
-        shutil.copytree(Path(home, folder), place / "tree" / target)
+        origin, copy = Path(home, source.removeprefix(f"{module}/")), place / "tree" / target
+        copy.parent.mkdir(parents=True, exist_ok=True)
+        if origin.is_dir():
+            shutil.copytree(origin, copy)
+        else:
+            shutil.copyfile(origin, copy)
+
+
+def _module_of(recipe: Recipe, source: str) -> str:
+    """Return the module of the recipe's go.mod in which this file or folder lies."""
+    modules = re.findall(r"(\S+) v\d", (recipe.folder / "go.mod").read_text(encoding="utf-8"))
+    containing = [str(module) for module in modules if source.startswith(f"{module}/")]
+    if not containing:
+        raise LabError(f"{recipe.title}: {source} lies in no module that its go.mod requires")
+    return max(containing, key=len)
 
 
 def _build_debian(recipe: Recipe, place: Path) -> None:
@@ -155,8 +170,6 @@ def _build_debian(recipe: Recipe, place: Path) -> None:
         _run(recipe, ["dpkg-deb", "-x", str(package), str(tree)], place)
     for unused in ("doc", "man", "locale", "lintian", "bug"):
         remove_tree(tree / "usr/share" / unused)
-    for name, link in recipe.links.items():
-        (tree / name).symlink_to(link)
     shutil.rmtree(packages)
 
 
@@ -185,6 +198,15 @@ _BUILDERS: dict[str, Callable[[Recipe, Path], None]] = {
 }
 
 
+def _complete_tree(recipe: Recipe, tree: Path) -> None:
+    for name in (*recipe.links, *recipe.files):
+        (tree / name).parent.mkdir(parents=True, exist_ok=True)
+    for name, link in recipe.links.items():
+        (tree / name).symlink_to(link)
+    for name, text in recipe.files.items():
+        (tree / name).write_text(text, encoding="utf-8")
+
+
 def _ensure_component(recipe: Recipe) -> _Built:
     """Return the cached component, and build it if missing."""
     place = CACHE / "components" / f"{recipe.name}-{recipe.version}-{recipe.key}"
@@ -196,6 +218,7 @@ def _ensure_component(recipe: Recipe) -> _Built:
                 remove_tree(fresh)
                 (fresh / "bin").mkdir(parents=True)
                 _BUILDERS[recipe.kind](recipe, fresh)
+                _complete_tree(recipe, fresh / "tree")
                 fresh.rename(place)
     return _Built(recipe, place)
 
@@ -267,6 +290,11 @@ def ensure_profile(profile: str) -> Profile:
 def ensure_program(recipe: str, program: str) -> Path:
     """Return the path of a recipe's program, and build it if missing."""
     return _binary([_ensure_component(load_recipe(RECIPES / recipe))], program)
+
+
+def ensure_tree(recipe: str) -> Path:
+    """Return the directory with a recipe's files, and build it if missing."""
+    return _ensure_component(load_recipe(RECIPES / recipe)).tree
 
 
 def ensure_image(image: str, tag: str, recipes: Sequence[str]) -> Path:

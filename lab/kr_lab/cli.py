@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Sequence
 from dataclasses import asdict
 
-from kr_lab import faults, guest_agent, shop
+from kr_lab import faults, guest_agent, orders, registry, shop
 from kr_lab.ballast_etcd import fill_database
 from kr_lab.ballast_objects import fill_objects
 from kr_lab.base import import_images
@@ -37,7 +37,10 @@ _Options = argparse.Namespace
 
 
 def _up(options: _Options) -> int:
-    what = (options.profile, options.masters, options.workers, options.encryption, options.control_plane)
+    usual_masters, usual_workers = LAYOUTS[options.layout].topology
+    masters = usual_masters if options.masters is None else options.masters
+    workers = usual_workers if options.workers is None else options.workers
+    what = (options.profile, masters, workers, options.encryption, options.control_plane)
     lab = up(options.name, *what, options.layout, options.vm)
     say(f"log in with 'lab ssh m1 --name {lab.name}', look with 'lab status', take it down with 'lab down'")
     return 0
@@ -72,9 +75,22 @@ def _status(options: _Options) -> int:
 
 
 def _shop(options: _Options) -> int:
-    verdict = shop.judge(load(options.name), options.wait)
-    print(json.dumps(asdict(verdict)) if options.json else verdict.text())
+    lab = load(options.name)
+    fields, lines = {}, []
+    if options.load:
+        with orders.steady_load(lab, options.load) as placed:
+            time.sleep(options.load)
+        fields["load"] = asdict(placed)
+        lines.append(placed.text())
+    verdict = orders.judge(lab, options.wait) if lab.layout == "site" else shop.judge(lab, options.wait)
+    print(json.dumps(asdict(verdict) | fields) if options.json else "\n".join([verdict.text(), *lines]))
     return 3 if verdict.is_harmed else 2 if verdict.down else 0
+
+
+def _registry(options: _Options) -> int:
+    switch = registry.start if options.state == "on" else registry.stop
+    switch(load(options.name))
+    return 0
 
 
 def _power(options: _Options) -> int:
@@ -222,14 +238,29 @@ def _add_power(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     one.add_argument("node", metavar="NODE")
 
 
+def _seconds(text: str) -> int:
+    if not text.isdecimal():
+        raise argparse.ArgumentTypeError(f"{text!r} is no number of seconds")
+    return int(text)
+
+
+def _add_applications(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    one = _add(commands, "shop", _shop, "order from the shop; rc 2 when it is down, 3 after a loss or a second writer")
+    one.add_argument("--wait", type=_seconds, default=0, metavar="SECONDS", help="try again so long while it is down")
+    one.add_argument("--load", type=_seconds, default=0, metavar="SECONDS", help="layout site: first order for so long")
+    one.add_argument("--json", action="store_true")
+    one = _add(commands, "registry", _registry, "put the image registry of the layout site out of reach, or back")
+    one.add_argument("state", choices=("off", "on"))
+
+
 def parser() -> argparse.ArgumentParser:
     """Return the parser for all commands and their options."""
     top = argparse.ArgumentParser(prog="lab", description="A real Kubernetes cluster on this machine, to be broken.")
     commands = top.add_subparsers(required=True, metavar="COMMAND")
     one = _add(commands, "up", _up, "bring a healthy cluster up")
     one.add_argument("--profile", default="v1.31", help="one of lab/recipes/profiles (default: %(default)s)")
-    one.add_argument("--masters", type=int, default=3)
-    one.add_argument("--workers", type=int, default=1)
+    one.add_argument("--masters", type=int, help="default: 3, or 1 for the layout site")
+    one.add_argument("--workers", type=int, help="default: 1, or 2 for the layout site")
     one.add_argument("--encryption", choices=PROVIDERS, default="", help="encrypt secrets at rest (default: not)")
     one.add_argument("--control-plane", choices=CONTROL_PLANES, default="pods", help="static pods, or systemd units")
     one.add_argument("--layout", choices=LAYOUTS, default="kubeadm", help="the installer that it looks like")
@@ -238,9 +269,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--reaches", nargs="+", default=[], metavar="LAB", help="other labs that it reaches as well")
     _add(commands, "list", _list, "the labs of this machine")
     _add(commands, "status", _status, "nodes, power, apiservers, leases; rc 2 when it is not healthy")
-    one = _add(commands, "shop", _shop, "order from the shop; rc 2 when it is down, 3 after a loss or a second writer")
-    one.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="try again for so long while it is down")
-    one.add_argument("--json", action="store_true")
+    _add_applications(commands)
     one = _add(commands, "inventory", _inventory, "print an Ansible inventory of the lab")
     one.add_argument("--user", choices=USERS, default="root", help="ops has sudo, opspw has sudo with a password")
     one = _add(commands, "exec", _exec, "run a command on a node, without ssh (before it, --)")

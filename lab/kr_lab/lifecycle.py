@@ -61,6 +61,8 @@ def up(
         raise LabError(f"the layout {layout} does not run on the nodes of {profile_name}: use --profile {needed}")
     if masters not in (1, 2, 3, 5) or not 0 <= workers <= 9:
         raise LabError(f"{masters} masters and {workers} workers: masters must be 1, 2, 3 or 5, workers 0 to 9")
+    if workers < (fewest := layout_of(layout).fewest_workers):
+        raise LabError(f"the layout {layout} needs {fewest} workers or more: use --workers {fewest}")
     machines = " ".join(sorted(set(virtual)))
     runtime = load_plan(profile_name).runtime
     check_virtual(Lab(name, profile_name, "", runtime, "", 0, masters, workers, layout=layout, virtual=machines))

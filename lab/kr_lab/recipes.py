@@ -40,7 +40,7 @@ class Recipe:
     stamp: str
     """Go: the way the version is written into the binaries, or an empty string."""
     sources: Mapping[str, str]
-    """Go: a folder of the tree -> MODULE/FOLDER, whose files the program needs when it runs."""
+    """Go: a path in the tree -> MODULE/PATH, a file or folder that is needed to run the program."""
     debian: tuple[str, ...]
     """Debian: the packages whose files make the tree."""
     conda: Mapping[str, str]
@@ -48,6 +48,8 @@ class Recipe:
     binaries: Mapping[str, str]
     """Debian: binary -> its path in the tree."""
     links: Mapping[str, str]
+    files: Mapping[str, str]
+    """A path in the tree -> the text of that file."""
     images: Mapping[str, tuple[str, ...]]
     """Image -> the binaries of this component that go into it."""
     tree_in: tuple[str, ...]
@@ -130,6 +132,7 @@ def load_recipe(folder: Path) -> Recipe:
         conda=_pairs(data.get("conda")),
         binaries=_pairs(data.get("binaries")),
         links=_pairs(data.get("links")),
+        files=_pairs(data.get("files")),
         images={str(image): _names(names) for image, names in (data.get("images") or {}).items()},
         tree_in=_names(data.get("tree_in")),
     )

@@ -60,7 +60,7 @@ class Verdict:
 def judge(lab: Lab, seconds: float = 0) -> Verdict:
     """Place an order and read the ledger, as a customer. Try again for so many seconds while the shop is down."""
     if lab.layout != "shop":
-        raise LabError(f"lab '{lab.name}' has no shop: make one with 'lab up --layout shop'")
+        raise LabError(f"lab '{lab.name}' has no shop: make one with 'lab up --layout shop' or '--layout site'")
     deadline = time.monotonic() + seconds
     while True:
         # Read before the ledger is fetched, because the database keeps writing.

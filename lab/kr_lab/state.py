@@ -103,6 +103,16 @@ class Lab:
         return f"10.77.{self.index}.10"
 
     @property
+    def registry(self) -> Node:
+        """Return the machine of the image registry. Only the layout "site" has it."""
+        return Node("registry", f"10.77.{self.index}.9", "registry")
+
+    @property
+    def shop_ip(self) -> str:
+        """Return the address that MetalLB announces in the layout "site"."""
+        return f"10.77.{self.index}.50"
+
+    @property
     def endpoint(self) -> str:
         """Return the host name in kubeadm's controlPlaneEndpoint."""
         return f"api.{_DOMAIN}"

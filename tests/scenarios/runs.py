@@ -118,7 +118,7 @@ def command(
         "kuberevive_report_dir": str(folder),
         "kuberevive_allow": [each for each in allow if each != "backup.restore="],
     }
-    if story.layout == "shop":  # for a fence command: "{{ lab_power }} {{ inventory_hostname }}"
+    if story.layout in ("shop", "site"):  # for a fence command: "{{ lab_power }} {{ inventory_hostname }}"
         settings["lab_power"] = shlex.join([str(ROOT / "lab/lab"), "power", "--name", story.lab])
     if story.vm:  # emulation makes a node tens of times slower
         settings["kuberevive_time_factor"] = "3"

@@ -15,6 +15,7 @@ from kr_lab.layouts import (
     proxy_modes,
     sealos,
     shop,
+    site,
 )
 from kr_lab.layouts.layout import KUBEADM, Layout
 
@@ -34,6 +35,7 @@ LAYOUTS = {
     "nftables": proxy_modes.NFTABLES,
     "nodelocaldns": node_cache.LAYOUT,
     "shop": shop.LAYOUT,
+    "site": site.LAYOUT,
     "etcd-units": external_etcd.UNITS,
     "etcd-pods": external_etcd.PODS,
 }

@@ -16,6 +16,15 @@ from kr_lab.state import Lab, Node
 __all__ = ["Disk", "balancer_config", "local_balancer", "with_flags"]
 
 _HAPROXY = "/usr/sbin/haproxy"
+# A container has the boot ID and uptime of the host. Each boot gets its own before systemd and the journal start.
+# The uptime begins with this process, whose start time would otherwise be negative, and read as centuries ahead.
+_INIT = """#!/bin/sh
+cat /proc/sys/kernel/random/uuid >/run/boot_id
+mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
+monotonic=$(awk '/^now at/ { print int($3 / 1e9); exit }' /proc/timer_list)
+began=$(awk '{ print int($22 / 100) }' /proc/$$/stat)
+exec unshare --time --boottime "-$began" --monotonic "-$monotonic" /lib/systemd/systemd
+"""
 
 
 class Disk:
@@ -66,6 +75,11 @@ class Disk:
         self.sh("systemctl -q disable pod-routes; : >/etc/pod-routes")
         self.sh("rm -rf /etc/cni/net.d/10-lab.conflist /var/lib/cni/networks")
         self.programs("/opt/cni/bin", [plugin])
+
+    def own_boots(self) -> None:
+        """Give each boot of the container its own boot ID and uptime."""
+        self.sh("rm /usr/sbin/init")
+        self.write("/usr/sbin/init", _INIT, 0o755)
 
     def balancer(self) -> str:
         """Install haproxy, which stands in for nginx, and return its path."""

@@ -35,6 +35,9 @@ class Layout:
     kubelet_credential: str = "/var/lib/kubelet/pki/kubelet-client-current.pem"
     # The only profile whose nodes can run this layout, or "" for any.
     profile: str = ""
+    # The masters and workers of 'lab up', unless its options say otherwise.
+    topology: tuple[int, int] = (3, 1)
+    fewest_workers: int = 0
     # Whether its nodes can be virtual machines.
     virtual: bool = False
     # Whether it needs kube-proxy and CoreDNS, which the golden clusters with Docker lack.

@@ -16,15 +16,6 @@ from kr_lab.state import Lab
 
 __all__ = ["LAYOUT"]
 
-# A container has the boot ID and uptime of the host. Each boot gets its own before systemd and the journal start.
-# The uptime begins with this process, whose start time would otherwise be negative, and read as centuries ahead.
-_INIT = """#!/bin/sh
-cat /proc/sys/kernel/random/uuid >/run/boot_id
-mount --bind /run/boot_id /proc/sys/kernel/random/boot_id
-monotonic=$(awk '/^now at/ { print int($3 / 1e9); exit }' /proc/timer_list)
-began=$(awk '{ print int($22 / 100) }' /proc/$$/stat)
-exec unshare --time --boottime "-$began" --monotonic "-$monotonic" /lib/systemd/systemd
-"""
 _TOLERATIONS = [
     {"key": f"node.kubernetes.io/{state}", "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 10}
     for state in ("unreachable", "not-ready")
@@ -34,9 +25,7 @@ _TOLERATIONS = [
 def _reshape(profile: Profile, lab: Lab) -> None:
     storage.reshape(profile, lab)
     for node in lab.nodes:
-        disk = Disk(lab, node)
-        disk.sh("rm /usr/sbin/init")
-        disk.write("/usr/sbin/init", _INIT, 0o755)
+        Disk(lab, node).own_boots()
 
 
 def _store(lab: Lab) -> None:

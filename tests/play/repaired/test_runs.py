@@ -121,7 +121,7 @@ def test_what_the_scenario_itself_proves(story: Story) -> None:
         ask(story, name, f"set -e\n{script}")  # otherwise only the last line could fail
 
 
-@pytest.mark.only.with_args(lambda story: story.layout == "shop")
+@pytest.mark.only.with_args(lambda story: story.layout in ("shop", "site"))
 def test_the_shop_has_one_writer_and_all_lines_and_serves_if_it_is_called_healthy(story: Story) -> None:
     if story.is_successful:
         lab("shop", "--name", story.lab, "--wait", "120")

@@ -1,0 +1,5 @@
+module kuberevive.invalid/lab/orders
+
+go 1.26
+
+require github.com/lib/pq v1.12.3

@@ -1,0 +1,6 @@
+---
+kind: go
+packages:
+  orders: .
+images:
+  orders: [orders]
