@@ -4,8 +4,8 @@ Everything here is frozen and uses no Ansible, file or clock, so judging and pla
 """
 
 from .cluster import LAYERS, Cluster, Node, facts_of, once
-from .findings import Finding, Outcome, Severity
-from .judgement import Forecast, Judgement
+from .diagnosis import Diagnosis, Forecast
+from .findings import Finding, Outcome, Severity, by_key
 from .steps import EFFECT_LABELS, Args_co, Choice, Effects, Refusal, Step, effects_of
 
 __all__ = [
@@ -14,15 +14,16 @@ __all__ = [
     "Args_co",
     "Choice",
     "Cluster",
+    "Diagnosis",
     "Effects",
     "Finding",
     "Forecast",
-    "Judgement",
     "Node",
     "Outcome",
     "Refusal",
     "Severity",
     "Step",
+    "by_key",
     "effects_of",
     "facts_of",
     "once",

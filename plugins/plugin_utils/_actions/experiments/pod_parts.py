@@ -9,7 +9,7 @@ from ..._diagnose.encryption.encryption import prefix_of
 from ..._diagnose.experiments.subjects import lease_update
 from ..._diagnose.views.leases import names_of
 from ..._diagnose.views.node_names import owns_address
-from ..._inspect.experiments.experiments import Attempt, Split
+from ..._inspect.experiments.experiments import NO_ENDPOINT, Attempt, Split
 from .bench import Bench, Fields, Untried, finished
 from .services import ports_in, service_at
 
@@ -57,11 +57,11 @@ def endpoints(bench: Bench, split: Split) -> Iterator[Attempt]:
     # A Service with two families has each pod twice.
     ready = [endpoint for endpoint in ready if (":" in endpoint.address) == (split.subject.count(":") > 1)] or ready
     if not ready:
-        yield Attempt(f"the Service {service}", "fails", "has no ready endpoint")
+        yield Attempt(f"the Service {service}", "fails", NO_ENDPOINT)
         return
-    args = {"questions": "", "pid": split.pid or "", "dns_name": split.dns_name}
+    args = {"requests": "", "pid": split.pid or "", "dns_name": split.dns_name}
     asked = [f"{endpoint.address} {endpoint.port}" for endpoint in ready[:_MOST]]
-    answer = bench.work.pipe("endpoint_questions.sh", {**args, "endpoints": asked}, bench.limit, split.host)
+    answer = bench.work.pipe("endpoint_requests.sh", {**args, "endpoints": asked}, bench.limit, split.host)
     outcomes = {row[1]: row[2:] for row in map(str.split, finished(answer, split.host).rest) if row[0] == "endpoint"}
     for endpoint in ready[:_MOST]:
         yield _attempt(bench, split, service, endpoint, outcomes.get(endpoint.address) or ["unknown"])

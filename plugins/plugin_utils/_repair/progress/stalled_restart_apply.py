@@ -10,17 +10,16 @@ from ..._transport.waiting import wait
 from ...model import Step
 from ..guards.etcd_quorum import keeps_quorum
 from ..primitives.replace_pods.pod_replacement import Replacer
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import Work
 from .stalled_restart_plan import Restart, StalledArgs
 
 __all__ = ["apply"]
 
-_HELPS_WITHIN = 90  # seconds: a controller takes its lease, and a kubelet reports
 _RESTARTED = "stalled-restarts"  # the note of the parts that this run has restarted
 
 
-def apply(work: Work, step: Step[StalledArgs]) -> Iterator[Part]:
+def apply(work: Work, step: Step[StalledArgs]) -> Iterator[StepResult]:
     """Restart each part while a test fails that it should cure. Fail if one is left."""
     restarts = step.args["restarts"]
     failing = {test for restart in restarts for test in restart["tests"]}
@@ -37,19 +36,19 @@ def apply(work: Work, step: Step[StalledArgs]) -> Iterator[Part]:
         # Both controllers may lack a leader, so the next one does not wait for this test.
         if own == {"election"} and any("election" in later["tests"] for later in restarts[number:]):
             continue
-        wait(_HELPS_WITHIN, partial(_test_again, work, own, failing))
+        wait(max(STALLS[test].seconds for test in own), partial(_test_again, work, own, failing))
     if failing:
         parts = " and ".join(restart["title"] for restart in restarts)
         failures = " and ".join(STALLS[test].failure for test in sorted(failing))
-        yield Part(failed=f"{step.title}: the restart of {parts} did not help: {failures}, so the cause is another one")
+        yield StepResult(
+            failed=f"{step.title}: the restart of {parts} did not help: {failures}, so the cause is another one"
+        )
     else:
-        yield Part(lines=("the test that had failed passes now",))
+        yield StepResult(lines=("the test that had failed passes now",))
 
 
-def _restart(work: Work, restart: Restart, title: str) -> Iterator[Part]:
+def _restart(work: Work, restart: Restart, title: str) -> Iterator[StepResult]:
     if "pods" in restart:
-        if restart["pods"]["what"] == "network":  # the new pod writes its CNI files again
-            yield work.outcome(work.pipe("network_keep.sh", {}, 60), title)
         yield from Replacer(work, restart["args"], restart["at"]).replace_all(restart["pods"])
         return
     if "quorum" in restart:

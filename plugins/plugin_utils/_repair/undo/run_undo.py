@@ -21,7 +21,7 @@ from ..guards.kubelet_gate.in_step import need_gate
 from ..guards.quorum_args import Quorum, quorum_args
 from ..guards.volume_gate import check_restart
 from ..pki.renewal import sign_and_renew
-from ..step_report import Part
+from ..step_report import StepResult
 from ..work import StepRefused, Work
 from . import etcd_undo
 from .object_undo import object_changes
@@ -40,6 +40,10 @@ _SWITCHES = {
     "rmmod": "unload the kernel module",
     "modprobe": "load the kernel module",
 }
+_OF_HOLDERS = {
+    "move_path": "put the leftover {target} back, unless that path exists again",
+    "rename_container": "give the leftover container its name {earlier} back, unless another one has that name",
+}
 _STAYS = {  # what remains although that object is restored
     "/configmaps/kube-proxy": (
         "not undone: the pods of kube-proxy keep their server; if the earlier one answers, restart them:"
@@ -57,10 +61,12 @@ class UndoArgs(TypedDict):
     named: list[str]
 
 
-def read(work: Work, run: str, named: Collection[str], cluster: Cluster, trial: str = "") -> Undo:
+def read(
+    work: Work, run: str, named: Collection[str], cluster: Cluster, trial: str = "", *, spares_etcd: bool = False
+) -> Undo:
     """Return what can be undone of that run on the node, or of one trial of it.
 
-    Raises StepRefused if that is unknown or forbidden.
+    Raises StepRefused if that is unknown or forbidden. spares_etcd: the caller sees to it that no member stops.
     """
     node = _node(work)
     answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120)
@@ -68,7 +74,7 @@ def read(work: Work, run: str, named: Collection[str], cluster: Cluster, trial: 
         raise StepRefused("unknown", f"the journal of the run could not be read: {answer.why}")
     if "too_new" in answer.values:
         raise StepRefused("too_new", answer.values["too_new"])
-    needed = _NO_QUORUM if _has_member(node) and not _quorum(node, cluster) else ""
+    needed = _NO_QUORUM if _has_member(node) and not spares_etcd and not _quorum(node, cluster) else ""
     undo = undo_in(answer.values, named, _objects_now(work, node, answer.values), needed, trial)
     if any(each.startswith(f"{node.login}/") for each in undo.addresses):
         raise StepRefused(
@@ -99,7 +105,7 @@ def _quorum(node: Node, cluster: Cluster) -> Quorum | None:
     return None
 
 
-def _prove_quorum(work: Work, quorum: Quorum | None) -> Part:
+def _prove_quorum(work: Work, quorum: Quorum | None) -> StepResult:
     """Prove that the other members have a quorum, or refuse.
 
     A member that this run may have stopped does not count: it may still answer for some seconds.
@@ -108,7 +114,7 @@ def _prove_quorum(work: Work, quorum: Quorum | None) -> Part:
     with suppress(StepRefused):
         others = [each for each in quorum["others"] if each["peer"] not in stopped] if quorum else []
         if quorum and keeps_quorum(work, {**quorum, "others": others}):
-            return Part(lines=(_MAY_STOP,))
+            return StepResult(lines=(_MAY_STOP,))
     raise StepRefused("no_quorum", f"{_NO_QUORUM}: run it again when all other members are healthy")
 
 
@@ -155,7 +161,7 @@ def undo_in(
     return undo_of(changes, files, named, objects, needed, is_trial=bool(trial))
 
 
-def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
+def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepResult]:
     """Undo the run on this node.
 
     Certificates come first, because the state of the cluster may refuse them. The data of etcd comes last, because etcd
@@ -174,7 +180,7 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
     yield from carry_out(work, step.title, run, undo, cluster)
     if undo.etcd:
         yield from etcd_undo.apply(work, run, cluster)
-    yield Part(lines=kept(undo))
+    yield StepResult(lines=kept(undo))
 
 
 def check_kubelets(work: Work, undo: Undo, cluster: Cluster) -> None:
@@ -191,7 +197,7 @@ def check_kubelets(work: Work, undo: Undo, cluster: Cluster) -> None:
         need_gate(work, cluster, host)
 
 
-def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[Part]:
+def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) -> Iterator[StepResult]:
     """Make the changes of an undo, except those of certificates and of etcd's data."""
     for path, change in undo.objects:
         method, body = change.request
@@ -206,13 +212,16 @@ def carry_out(work: Work, title: str, run: str, undo: Undo, cluster: Cluster) ->
         yield work.outcome(work.pipe(SCRIPTS, {"do": "undo", "id": run, **args}), title)
     if undo.kernel:
         yield work.outcome(work.pipe("packet_path.sh", {"make": "", "take_back": undo.kernel}), title)
+    for removal, target, earlier in undo.holders:
+        back = {"do": f"{removal}_back", "target": target, "seen": "", "earlier": earlier}
+        yield work.outcome(work.pipe("holder_remove.sh", back), title)
     if undo.firewall:
         yield work.outcome(work.pipe("firewall_close.sh", {"rows": undo.firewall}), title)
     if undo.modes:
         yield work.outcome(work.pipe("key_mode.sh", {"rows": undo.modes}), title)
 
 
-def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[Part]:
+def _certificates(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepResult]:
     """Restore the earlier certificates through certs_renew, which verifies them."""
     everything = replace(cluster, renew_all=frozenset({step.host}), settings={**cluster.settings, ONLY_THESE: []})
     try:
@@ -256,6 +265,7 @@ def describe_changes(undo: Undo) -> list[str]:
     found += [f"change the host name to {undo.host_name}"] if undo.host_name else []
     found += [f"remove the address {each.replace(' ', ' from ')}" for each in undo.addresses]
     found += [f"unless the node has booted, {_in_kernel(each)}" for each in undo.kernel]
+    found += [_OF_HOLDERS[removal].format(target=target, earlier=earlier) for removal, target, earlier in undo.holders]
     found += map(_in_firewall, undo.firewall)
     found += ["set the mode of {2} to {1}".format(*each.split("|", 2)) for each in undo.modes]
     return found + ([f"put the earlier etcd data of {', '.join(undo.etcd)} back"] if undo.etcd else [])
@@ -266,6 +276,7 @@ def kept(undo: Undo) -> tuple[str, ...]:
     repairs = (f"not undone: {title_of(kind)}: {reason}" for kind, reason in undo.kept)
     return (
         *repairs,
+        *(f"not undone: end {name}: an ended process cannot be brought back" for name in undo.ended),
         *(what for path, __ in undo.objects for end, what in _STAYS.items() if path.endswith(end)),
         *(
             f"not undone: start {name}: the cluster depends on it; to stop it: systemctl stop {name}"

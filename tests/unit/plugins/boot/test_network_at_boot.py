@@ -104,6 +104,13 @@ WORKING = {
         NETPLAN.replace("[10.77.0.21/24]", "\n      - 10.1.0.9/24\n      - 10.77.0.21/24") + VIA
     ),
     "a command of ifupdown": ifupdown(IFUPDOWN.replace(".21", ".9") + "  up ip addr add 10.77.0.21/24 dev eth0"),
+    "a pattern": {NETWORK: f"[Match]\nName=en* eth*\n[Network]\n{STATIC}"},
+    "netplan with a match": netplan(NETPLAN.replace("eth0", "lan") + VIA + "      match:\n        name: eth0"),
+    "netplan with two interfaces": netplan(OTHER.replace("eth0", "eth1") + NETPLAN.split("\n", 2)[2] + VIA),
+    "a label": ifupdown(IFUPDOWN.replace("eth0", "eth0:1")),
+    "a command of another interface": ifupdown(
+        IFUPDOWN.replace(".21", ".9") + "iface lo inet loopback\n  up ip addr add 10.77.0.21/24 dev eth0"
+    ),
     "a keyfile": keyfiles(a=KEYFILE),
     "ifcfg": ifcfg(IFCFG),
     "ifcfg beside an unused one": ifcfg("DEVICE=eth0\nONBOOT=no", ifcfg_static=IFCFG),
@@ -151,6 +158,19 @@ SET_BY_HAND = {
     "an address of a gateway": (keyfiles(a="[ipv4]\naddress1=10.77.0.9/24,10.77.0.21"), "", "no file that the boot"),
     "an address of a route": (ifcfg("IPADDR=10.77.0.9", route_eth0="ADDRESS0=10.77.0.21"), "", "no file that the boot"),
     "an address of a command": (ifupdown("up ip route add 10.77.0.21/32 dev eth0"), "", "no file that the boot uses"),
+    "another interface of networkd": ({NETWORK: ETH0.replace("eth0", "eth1") + STATIC}, "", "no file that the boot"),
+    "another interface of netplan": (
+        netplan(NETPLAN.replace("eth0", "eth1") + OTHER.split("\n", 2)[2] + VIA),
+        "",
+        "no file that the boot",
+    ),
+    "another interface of a keyfile": (keyfiles(a=KEYFILE.replace("eth0", "eth1")), "", "no file that the boot"),
+    "another interface of ifcfg": (ifcfg(IFCFG.replace("eth0", "eth1")), "", "no file that the boot"),
+    "another interface of ifupdown": (
+        ifupdown(IFUPDOWN.replace("eth0", "eth1") + "iface eth0 inet manual"),
+        "",
+        "no file that the boot",
+    ),
     "a gateway that is the name server": (netplan(NETPLAN + SERVERS.format(1)), "", "the default route via 10.77.0.1"),
 }
 
@@ -196,6 +216,11 @@ def test_a_harmful_change_is_named_and_no_file_is_edited(tmp_path, name):
 def test_what_was_set_by_hand_is_named_although_no_file_has_changed(tmp_path, name):
     files, route, expected = SET_BY_HAND[name]
     assert f"unknown: {expected}" in said(site(tmp_path, files, True, route, [BY_HAND]))
+
+
+def test_a_file_may_use_an_alternative_name_of_the_interface(tmp_path):
+    files = {NETWORK: ETH0.replace("eth0", "enp0s3") + STATIC}
+    assert answer(site(tmp_path, files, True, edits=[("links", r"(\d+: eth0[:@].*)", r"\1\\    altname enp0s3")])) == []
 
 
 def test_a_route_that_the_manager_has_marked_was_not_set_by_hand(tmp_path):

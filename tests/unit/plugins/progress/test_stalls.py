@@ -15,20 +15,34 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.progr
     STALLS,
     stall_of,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.workloads.workloads import (
+    DAEMONSETS,
+    listing,
+)
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.addons.addon_facts import (
+    AddonFacts,
+    LastWords,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.experiments.experiments import (
+    NO_ENDPOINT,
     Attempt,
     Experiment,
     Split,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.questions import Asked, Question
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.pod_requests import (
+    PodRequest,
+    RequestResults,
+    Services,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.waits import ProgramWaits, Waits
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.scheduling.scheduling import PendingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.logs import Line
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.progress import stalled_restart_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.prompts.alternatives import choices_for
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.judgement import judged
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 KIND, CONSENT = "stalled_restart", "repair.apply=stalled_restart"
@@ -115,7 +129,7 @@ def with_needs(cluster, **needs):
 
 
 def restarted(cluster):
-    return [r["title"] for step in judged(cluster).steps if step.kind == KIND for r in step.args["restarts"]]
+    return [r["title"] for step in diagnosed(cluster).steps if step.kind == KIND for r in step.args["restarts"]]
 
 
 STALLED = {
@@ -140,7 +154,7 @@ STALLED = {
 def test_the_part_that_should_have_acted_is_restarted_with_consent(case):
     build, parts = STALLED[case]
     assert restarted(build()) == parts
-    unasked = judged(replace(build(), allow=frozenset()))
+    unasked = diagnosed(replace(build(), allow=frozenset()))
     assert (unasked.steps, [no.consent for no in unasked.refusals if no.kind == KIND]) == ((), [CONSENT])
 
 
@@ -150,7 +164,7 @@ def test_the_part_that_should_have_acted_is_restarted_with_consent(case):
 )
 def test_the_question_says_what_the_restart_loses(build, said):
     cluster = replace(build(), allow=frozenset())
-    proposed, __ = choices_for(judged(cluster).refusals, cluster)
+    proposed, __ = choices_for(diagnosed(cluster).refusals, cluster)
     effects = " ".join((*proposed.loses, *proposed.risks))
     assert proposed.loses
     assert said in effects
@@ -177,7 +191,7 @@ def kubelet_off():
     ids=["another member", "another API server", "a stopped process", "other nodes report", "a stopped unit"],
 )
 def test_slowness_elsewhere_neither_hides_a_failure_nor_holds_back_its_repair(build, host, program):
-    alone, beside = judged(build()), judged(waiting_for_disk(build(), host, program))
+    alone, beside = diagnosed(build()), diagnosed(waiting_for_disk(build(), host, program))
     assert alone.steps
     assert [step.id for step in beside.steps] == [step.id for step in alone.steps]
     assert [finding.cause for finding in beside.findings] == [""] * len(beside.findings)
@@ -214,10 +228,10 @@ def test_no_new_controller_manager_evicts_the_pods_of_a_silent_node():
 def asking(*outcomes, was_missed=False):
     """Return a cluster in which a pod of w1 has asked these (function, outcome), and one pod of CoreDNS is silent."""
     ends = ("w1", "shop/web", 7, "10.244.3.2", "10.96.0.10", 53, "udp")
-    questions = tuple(Question(function, *ends, outcome, was_missed=was_missed) for function, outcome in outcomes)
+    questions = tuple(PodRequest(function, *ends, outcome, was_missed=was_missed) for function, outcome in outcomes)
     silent_pod = Attempt("an endpoint", "fails", "is silent", host="m1", program="kube-system/coredns-5d78c9869d-x2x9z")
     tried = Experiment(Split("endpoints", "10.96.0.10:53", "w1", pid=7, dns_name="kubernetes"), (silent_pod,))
-    return replace(settled(), asked={"w1": Asked(questions)}, experiments=(tried,))
+    return replace(settled(), asked={"w1": RequestResults(questions)}, experiments=(tried,))
 
 
 def suspected(cluster, about):
@@ -242,15 +256,82 @@ def test_a_network_plugin_is_only_suspected_if_it_has_pods():
     assert suspected(with_needs(cluster, plugins=("calico",)), "pod_to_pod") == [NETWORK_POD]
 
 
+def with_addons(cluster, host="m1", **facts):
+    listed = changed(cluster, host, "controllers", workloads=()) if cluster.node(host).is_master else cluster
+    return with_node(listed, host, addons=AddonFacts(**facts))
+
+
+def without_dns_endpoints(selector, ready=2):
+    template = {"metadata": {"labels": {"k8s-app": "kube-dns"}}, "spec": {"containers": [{"name": "coredns"}]}}
+    coredns = {
+        "metadata": {"name": "coredns", "namespace": "kube-system"},
+        "spec": {"replicas": 2, "template": template},
+        "status": {"readyReplicas": ready},
+    }
+    service = {"metadata": {"name": "kube-dns"}, "spec": {"clusterIP": "10.96.0.10", "selector": selector}}
+    objects = {listing("kube-system", "deployments"): (coredns,), listing("kube-system", "services"): (service,)}
+    cluster = with_addons(asking(("dns", "refused")), objects=objects)
+    empty = replace(cluster.experiments[0], attempts=(Attempt("the Service", "fails", NO_ENDPOINT),))
+    return replace(cluster, experiments=(empty,), services=Services("10.96.0.1", ("10.96.0.10",), ""))
+
+
+def test_the_manager_is_suspected_if_dns_has_ready_pods_and_no_endpoint():
+    right = {"k8s-app": "kube-dns"}
+    assert suspected(without_dns_endpoints(right), "dns") == ["kube-controller-manager"]
+    assert suspected(without_dns_endpoints(right, ready=0), "dns") == []
+    assert suspected(without_dns_endpoints({"k8s-app": "other"}), "dns") == []
+    assert suspected(without_dns_endpoints(None), "dns") == []
+
+
+@pytest.mark.parametrize(
+    ("pods", "part"),
+    [
+        ({"etcd-m1": "Running"}, "kube-controller-manager"),
+        ({"coredns-5d78c9869d-x2x9z": "Running"}, "kube-system/coredns-5d78c9869d-x2x9z"),
+        (None, "kube-system/coredns-5d78c9869d-x2x9z"),
+    ],
+    ids=["gone", "there", "not listed"],
+)
+def test_the_manager_is_suspected_if_the_pod_of_an_endpoint_is_gone(pods, part):
+    assert suspected(changed(asking(("dns", "timeout")), "m1", "controllers", pods=pods), "dns") == [part]
+
+
+def without_range(said='failed to acquire lease: node "w1" pod cidr not assigned', **flags):
+    """Return a cluster in which Flannel keeps exiting on w1."""
+    pod = WaitingPod("kube-flannel/kube-flannel-ds-x", "CrashLoopBackOff", 900, "DaemonSet/kube-flannel-ds")
+    status = {"name": "c", "restartCount": 5, "lastState": {"terminated": {"reason": "Error"}}}
+    path = f"{listing('kube-flannel', 'pods')}/kube-flannel-ds-x"
+    objects = {DAEMONSETS: (), path: ({"status": {"containerStatuses": [status]}},)}
+    flags = {"allocates_ranges": True, "pod_network": "10.244.0.0/16", **flags}
+    cluster = with_addons(with_needs(settled(), pods=Pods(is_listed=True, waiting=(pod,))), objects=objects, **flags)
+    return with_addons(cluster, "w1", words=(LastWords(pod.name, "c", (Line(ago(9), said),)),) * 2)
+
+
+def test_the_manager_is_restarted_if_a_node_gets_no_range():
+    assert restarted(without_range()) == ["kube-controller-manager on m2"]
+    for cluster, is_cured in ((without_range(), False), (settled(), True)):
+        assert STALLS["pod_range"].passes(cluster.node("w1"), cluster) is is_cured
+
+
+@pytest.mark.parametrize(
+    "site",
+    [{"allocates_ranges": False}, {"pod_network": "10.244.0.0/23"}, {"said": "Unable to find default route"}],
+    ids=["it allocates none", "none is left", "another error"],
+)
+def test_a_manager_that_has_no_range_to_give_is_left_alone(site):
+    assert "addon.network_broken" in [finding.code for finding in diagnosed(without_range(**site)).findings]
+    assert restarted(without_range(**site)) == []
+
+
 def applied(monkeypatch, broken, *afterwards):
     """Apply the step. afterwards: the cluster after each restart. Return the scripts' hosts, and the failure."""
     monkeypatch.setattr(stalled_restart_apply, "wait", lambda seconds, attempt: attempt())
-    (step,), ran = judged(broken).steps, []
+    (step,), ran = diagnosed(broken).steps, []
     work = SimpleNamespace(
         host=step.host,
         store=SimpleNamespace(note=lambda name: None, put_note=lambda name, value: None),
         pipe=lambda script, args, at: ran.append((args.get("unit") or args["components"][0], at)),
-        outcome=lambda answer, title: Part(changed=True),
+        outcome=lambda answer, title: StepResult(changed=True),
         cluster_now=lambda: afterwards[len(ran) - 1],
     )
     return ran, [part.failed for part in stalled_restart_apply.apply(work, step)][-1]
@@ -264,7 +345,7 @@ def test_the_kubelet_is_only_restarted_if_the_runtime_was_not_enough(monkeypatch
 
 def test_a_finding_that_the_restart_only_hides_is_no_cure(monkeypatch):
     hidden = with_listed(pending(), "leases", "kube-scheduler", acquired=ago(5))
-    assert judged(hidden).findings == ()
+    assert diagnosed(hidden).findings == ()
     ran, failure = applied(monkeypatch, pending(), hidden)
     assert ran == [("kube-scheduler", "m2")]
     assert "the restart of kube-scheduler on m2 did not help: pods are not scheduled" in failure

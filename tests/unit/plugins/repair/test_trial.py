@@ -19,6 +19,7 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.object_edits import Field, ObjectEdit
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry, trial
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.edits import config_revert_apply
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files.put_back_apply import ROWS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.network import connection_setting_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.packets import packet_path_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.pods import network_revert_apply
@@ -31,9 +32,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primiti
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.patch_object.object_change_plan import (  # noqa: E501 - the path of a module cannot be wrapped
     _request,
 )
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import Part
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepResult
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_additions import FURTHER_CORRECTION_KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_partners import PARTNER_KINDS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import Criterion
 
 MODULES = {
@@ -134,12 +135,14 @@ class Machines:
 def play(monkeypatch, kind, count, helps, failures):
     """Apply a step as StepBase.do does. Return the machines, the step's result, and whether it has raised."""
     step, names = step_of(kind, count)
-    machines, done = Machines(names, helps, failures), Part()
+    machines, done = Machines(names, helps, failures), StepResult()
     machines.work, criterion = Work(machines.answers), Criterion(machines.problem, seconds=0, goal=Goal())
-    for name in ("functions_work", "connections_work", "findings_gone"):
+    for name in ("health_tests_pass", "connections_work", "findings_gone"):
         monkeypatch.setattr(MODULES[kind], name, lambda *about: criterion, raising=False)
     monkeypatch.setattr(trial, "wait", lambda seconds, attempt: attempt())
-    monkeypatch.setattr(trial, "try_partner", lambda work, trials: machines.call(Part, is_script=False))
+    monkeypatch.setattr(
+        trial, "try_further_correction", lambda work, trials: machines.call(StepResult, is_script=False)
+    )
     try:
         for part in MODULES[kind].apply(machines.work, step):
             if (done := done.then(part)).failed:
@@ -230,7 +233,10 @@ def test_no_repair_of_members_data_or_keys_is_on_trial():
     on_trial = {kind for kind, module in modules.items() if trial.__name__ in imported_by(module)}
     tested_elsewhere = {"firewall_allow", "runtime_cgroup", "webhook_restore"}
     general_remedies = {"config_correct", "bridge_address", "holder_remove"}
-    assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies}
-    for kind in (*on_trial, *PARTNER_KINDS):
+    # One table has all lost files, and only those with the consent config.recreate are on trial.
+    recreating = {kind for kind in ROWS if "config.recreate" in registry.KINDS[kind].doc}
+    assert recreating == {"unit_restore", "runtime_config", "kubelet_config", "kubelet_flags_file"}
+    assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies, *ROWS, "trial_close"}
+    for kind in (*(on_trial - ROWS.keys()), *recreating, *FURTHER_CORRECTION_KINDS):
         assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
         assert not {"etcd", "pki", "encryption", "certificates", "nodes"} & {*modules[kind].split(".")}
