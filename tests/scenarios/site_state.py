@@ -19,8 +19,11 @@ _KUBECONFIG_OF_A_USER = re.compile(r"/home/[^/]+/\.kube/")
 _EMPTY_DIR = re.compile(r"/var/lib/kubelet/pods/(?P<uid>[^/]+)/volumes/kubernetes\.io~empty-dir/")
 # Any change counts here. Elsewhere the site's programs write all the time, so only a loss counts.
 _CONFIGURATION = ("/etc/", "/usr/", "/boot/", "/root/", "/home/", "/opt/")
+_VOLUMES = "/opt/local-path-provisioner/"  # data, although below /opt
 # A login, systemd and Ansible make and remove these by themselves.
 _PASSING_FILES = re.compile(r"/(tmp|var/tmp|run|dev|sys|var/lib/systemd)/|.*/\.ansible/")
+# So do PostgreSQL and the dump of the layout "site".
+_PASSING_DATA = re.compile(r"/(pg_internal\.init|archive_status/\w+\.ready|app\.new)$")
 _PASSING_UNITS = re.compile(r"(user|user-runtime-dir)@|dbus\.|systemd-(hostnamed|timedated|logind)\.")
 _PASSING_MOUNTS = ("/run/", "/sys/", "/proc/", "/tmp/")
 
@@ -60,7 +63,7 @@ class SiteState:
 def _is_file_of_the_site(path: str) -> bool:
     if _EMPTY_DIR.match(path) or _KUBECONFIG_OF_A_USER.match(path):
         return True
-    return not _OF_KUBERNETES.search(path) and not _PASSING_FILES.match(path)
+    return not _OF_KUBERNETES.search(path) and not _PASSING_FILES.match(path) and not _PASSING_DATA.search(path)
 
 
 def parse(output: str) -> SiteState:
@@ -125,7 +128,7 @@ def _of_file(path: str, before: SiteState, after: SiteState) -> str:
     def described(state: SiteState) -> tuple[int, str, str | None] | None:
         return (state.sizes[path], state.attributes[path], state.contents.get(path)) if path in state.sizes else None
 
-    if path.startswith(_CONFIGURATION):
+    if path.startswith(_CONFIGURATION) and not path.startswith(_VOLUMES):
         return _change(described(before), described(after), "created", "deleted", "changed")
     if path not in before.sizes or PurePosixPath(path).suffix in (".pid", ".lock"):
         return ""

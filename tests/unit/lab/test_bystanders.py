@@ -62,6 +62,16 @@ def test_what_belongs_to_kubernetes_or_changes_by_itself_is_no_difference(old, n
     assert differences_after(old, new) == []
 
 
+def test_in_a_local_volume_only_a_loss_counts():
+    def volume(**sizes):
+        lines = (f"file\t/opt/local-path-provisioner/pvc-1/{name}\t{size}\tf" for name, size in sizes.items())
+        return parse("\n".join(lines))
+
+    before = volume(table=8, index=8, wal=16, **{"pg_internal.init": 1})
+    found = differences(before, volume(table=16, index=0, new=8))
+    assert [(each.name.rpartition("/")[2], each.what) for each in found] == [("index", "cut short"), ("wal", "deleted")]
+
+
 def question(reason, consent="node.end_pods"):
     refusal = {"kind": "kubelet_relist", "host": "w1", "consent": consent, "reason": reason, "diff": [], "means": ""}
     return {"refused": [refusal]}
