@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from ..._inspect.addons.addon_facts import AddonFacts, ApiObject, dig
+from ..._inspect.packets.ip_text import is_within
 from ..._inspect.text.logs import Line
 from ..common.failure_rules import cleaned, first_of, match, search
 from ..common.object_edits import Field
@@ -23,7 +24,7 @@ __all__ = ["Crash", "crash_of", "error_of", "in_arguments", "in_files"]
 _VALUES = re.compile(
     r"""(?<!\w)["']([^"'\s]{2,})["']|(?<!\d)(\d+\.\d+\.\d+\.\d+(?:/\d+)?)|\b(?:open|l?stat) (/\S+): """
 )
-_POD_NETWORK = re.compile(r'("Network": *"|clusterCIDR: *"?)([^"]+)')
+_POD_NETWORK = re.compile(r'("(?:IPv6)?Network": *"|clusterCIDR: *"?)([^"]+)')
 _KEY = re.compile(r'\s*"?([\w.-]*)')
 # The keys of a kubeconfig that logs in as the pod's service account -> the file that the kubelet mounts for it.
 _ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount"
@@ -174,12 +175,19 @@ def _as_usual(file: Mounted, at: int, crash: Crash, network: str) -> str:
     if (path := _OF_ACCOUNT.get(_key(line))) and path not in line and _ACCOUNT in file.text:
         return corefile.replaced(file.text, at, at + 1, f"{line.partition(':')[0]}: {path}")
     if network and (found := _POD_NETWORK.search(line)) and found[2] in crash.said:
-        own = network.partition(",")[0] if "Network" in found[1] else network
-        return corefile.replaced(file.text, at, at + 1, line.replace(found[0], found[1] + own))
+        own = _flannel_network(network, "IPv6" in found[1], crash) if "Network" in found[1] else network
+        return corefile.replaced(file.text, at, at + 1, line.replace(found[0], found[1] + own)) if own else ""
     is_optional = _key(line) not in ("apiVersion", "kind", "kubeconfig") and not line.rstrip().endswith(":")
     is_setting = "KubeProxyConfiguration" in file.text and is_optional
     # Another mode would leave the rules of the present one behind.
     return corefile.replaced(file.text, at, at + 1) if is_setting and not search(crash.said, "addon_proxy_mode") else ""
+
+
+def _flannel_network(networks: str, is_ipv6: bool, crash: Crash) -> str:
+    """Return the cluster's pod network of that family, or "" if it does not contain the node's range either."""
+    own = next((network for network in networks.split(",") if (":" in network) == is_ipv6), "")
+    outside = search(crash.said, "flannel_range_outside")
+    return own if own and (not outside or is_within(outside["address"], own)) else ""
 
 
 def in_arguments(addon: Addon, crash: Crash) -> Cause | None:

@@ -11,7 +11,7 @@ from ...model import Cluster
 from ..workloads.workloads import Addon, changed_at, revision_number
 from .suspects import pod_paths
 
-__all__ = ["has_proven_map", "has_proven_template"]
+__all__ = ["has_proven_map", "has_proven_template", "may_work_elsewhere"]
 
 # Without a readiness probe, a container that keeps exiting is ready in between. If its last run was shorter than
 # _BRIEF, the present one has to outlast that run by _LONGER.
@@ -42,6 +42,13 @@ def has_proven_map(addon: Addon, path: str, cluster: Cluster) -> bool:
     changed = next(map(changed_at, addon.facts.objects.get(path, ())), None)
     starts = (min(map(_started, _containers(pod))) for pod in _ready(addon, cluster))
     return changed is not None and any(start >= changed for start in starts)
+
+
+def may_work_elsewhere(addon: Addon, cluster: Cluster) -> bool:
+    """Tell whether any pod is ready, unless all pods were read and each ready one is only between two exits."""
+    if addon.pods_path in pod_paths(cluster, addon) and addon.facts.objects.get(addon.pods_path):
+        return any(_ready(addon, cluster))
+    return addon.counts[0] > 0
 
 
 def _ready(addon: Addon, cluster: Cluster) -> Iterator[ApiObject]:

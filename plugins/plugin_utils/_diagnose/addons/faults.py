@@ -20,6 +20,7 @@ from ..workloads.workloads import Addon, Cause, addons_in, applied
 from . import corefile
 from .crashes import Crash, crash_of, error_of, in_arguments, in_files
 from .elsewhere import has_proven_map, has_proven_template
+from .kernel_writes import lost_right, refused_setting
 from .permissions import denials, missing_rules
 from .revisions import reverted
 from .serving import domain_of, in_corefile, in_service
@@ -73,7 +74,7 @@ def faults(cluster: Cluster) -> tuple[Fault, ...]:
             continue
         is_outage = role in (DNS, PROXY, NETWORK) and (not _may_be_spare(addon) or _has_failed(role, cluster))
         if cause := next(filter(None, _causes(addon, crash, cluster)), None) if addon else None:
-            advice = (crash.advice if crash else "") or f"correct {cause.edit.name}"
+            advice = cause.advice or (crash.advice if crash else "") or f"correct {cause.edit.name}"
             found.append(
                 Fault(name, role, master.name, is_outage, cause.text, advice, cause.edit.command, cause, crash)
             )
@@ -198,6 +199,8 @@ def _causes(addon: Addon, crash: Crash | None, cluster: Cluster) -> Iterator[Cau
             yield missing_rules(addon, cluster)
         may_be_template = False
     if is_read and crash and crash.is_own:
+        yield lost_right(addon, crash, cluster) if may_be_template else None
+        yield refused_setting(addon, crash, cluster)
         line = in_files(addon, crash)
         yield None if line and has_proven_map(addon, line.edit.path, cluster) else line
         is_of_host = first_of(crash.said, "addon_host") or search(crash.said, "addon_loop", "disk_unusable")

@@ -23,6 +23,7 @@ _CAN_CAUSE = {
     "volume": "volumes|volumeMounts",
     "container": f"{_RUN}|resources|livenessProbe|startupProbe",
     "memory": "resources",
+    "kernel": "securityContext|hostNetwork",
     "permission": "serviceAccount(Name)?",
     "readiness": "readinessProbe|livenessProbe|startupProbe|serviceAccount(Name)?",
 }

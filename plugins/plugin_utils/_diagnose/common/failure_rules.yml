@@ -199,6 +199,25 @@
   cause: "it cannot start a thread or a process: {message}"
   advice: raise TasksMax of its unit, or kernel.pid_max and kernel.threads-max
   sample: "runtime/cgo: pthread_create failed: Resource temporarily unavailable"
+- name: cgroup_write_refused
+  pattern: '(?:open|write|mkdir) /sys/fs/cgroup/\S+: (?:permission denied|read-only file system)'
+  check: kernel
+  cause: "it may not change the cgroups: {message}"
+  advice: >-
+    run it as root, with /sys/fs/cgroup mounted for writing. If the node is a container, its host must delegate a cgroup to it
+  sample: '"Failed to start ContainerManager" err="mkdir /sys/fs/cgroup/kubepods: read-only file system"'
+- name: kernel_write_refused # neither a disk nor the mode of a file is at fault
+  pattern:
+    - >-
+      (?<![\w/.-])(?P<path>/(?:proc/sys|sys(?!/fs/))/[^\s:]+):
+      (?i:permission denied|read-only file system|operation not (?:permitted|supported))
+    - '\bsysctl: .*(?i:permission denied|read-only file system)'
+  check: kernel
+  cause: "it may not write a setting of the kernel: {message}"
+  advice: &kernel_refused >-
+    if the node is a container, set that kernel value on its host. Otherwise let the program write it: as root, in a privileged pod or a
+    unit without ProtectKernelTunables, and with /proc/sys and /sys mounted for writing
+  sample: '"Failed to start ContainerManager" err="open /proc/sys/vm/overcommit_memory: read-only file system"'
 - name: disk_unusable
   pattern: 'no space left on device|disk quota exceeded|read-only file system|input/output error|structure needs cleaning|bad message'
   check: nothing
@@ -877,6 +896,11 @@
   pattern: 'no space left on device'
   advice: "check the free space and inodes of this node: df -h; df -i"
   sample: "mkdir /var/log/pods/a: no space left on device"
+- name: pod_node_kernel
+  kind: node
+  pattern: '(?:open|write) /(?:proc/sys|sys(?!/fs/))/\S+: read-only file system'
+  advice: *kernel_refused
+  sample: "failed to enable forwarding: open /proc/sys/net/ipv4/ip_forward: read-only file system"
 - name: pod_node_disk
   kind: node
   pattern: 'read-only file system|input/output error'
@@ -918,6 +942,9 @@
 - name: setting_of_addon
   pattern: '(?:Configuration(?:\.\w+)*\.|plugin/)(?P<subject>\w+)(?::| of type)'
   sample: "KubeProxyConfiguration.ConfigSyncPeriod: Invalid value: -1s: must be greater than 0"
+- name: flannel_range_outside
+  pattern: 'net config doesn.t contain "(?P<address>[\da-f.:]+)/\d+"'
+  sample: subnet "10.244.0.0/16" specified in the flannel net config doesn't contain "10.224.0.0/24" PodCIDR of the "m1" node
 - name: client_rejected
   kind: server
   pattern: 'Unauthorized|provide credentials|x509: |dial tcp|is forbidden: User'

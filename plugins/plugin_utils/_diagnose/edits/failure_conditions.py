@@ -143,6 +143,11 @@ def _access(case: Case) -> Result:
     return Result(bool(users) and not is_data, users)
 
 
+def _kernel(case: Case) -> Result:
+    """Confirm that the kernel refuses a write, which no other component can cause. Blame a user other than root."""
+    return Result(True, _access(case).places)
+
+
 def _port(case: Case) -> Result:
     """Check whether another process listens on the component's port."""
     etcd = case.node.etcd if case.component == "etcd" else None
@@ -207,6 +212,7 @@ EXAMINATIONS: dict[str, Callable[[Case], Result]] = {
     "command": _command,
     "file": _file,
     "access": _access,
+    "kernel": _kernel,
     "port": _port,
     "lock": _lock,
     "address": _address,

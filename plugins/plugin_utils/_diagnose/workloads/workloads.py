@@ -47,6 +47,8 @@ class Cause:
     evidence: tuple[str, ...] = ()
     # The edits of other objects that have to come before it.
     before: tuple[ObjectEdit, ...] = ()
+    # What the operator can do, if that is more exact than the advice for the error.
+    advice: str = ""
 
 
 @dataclass(frozen=True)

@@ -229,6 +229,12 @@ def test_a_corefile_without_the_plugin_of_a_probe():
             'failed to acquire lease: subnet "10.99.0.0/16" specified in the flannel net config',
             ['- line 1: {"Network": "10.99.0.0/16", "A": "b"}', '+ line 1: {"Network": "10.244.0.0/16", "A": "b"}'],
         ),
+        (
+            "kube-flannel-ds",
+            '{\n"Network": "10.99.0.0/16"\n}\n',
+            'subnet "10.99.0.0/16" specified in the flannel net config doesn\'t contain "10.32.1.0/24" PodCIDR',
+            [],
+        ),
         ("ceph-csi-node", "a: 1\nb: fast\n", 'unknown speed "fast"', []),
     ],
 )
