@@ -201,7 +201,8 @@ def _first_tries(name: str) -> list[dict[str, str]]:
 
 
 def test_the_figures_of_the_series_are_those_of_the_recorded_runs() -> None:
-    shop, causes = _first_tries("applications.csv"), _first_tries("causes.csv")
+    shop = _first_tries("applications.csv")
+    causes = [row for row in _first_tries("causes.csv") if not row["repairable"]]
     of_shop, of_causes = (Counter(key for row in rows for key in row if row[key] == "True") for rows in (shop, causes))
     page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
     assert f"Of {len(shop)} outages, {of_shop['named']} got their cause" in page
@@ -209,6 +210,18 @@ def test_the_figures_of_the_series_are_those_of_the_recorded_runs() -> None:
     assert of_shop["called_healthy"] == of_shop["second_writer"] == sum(int(row["lost_lines"]) for row in shop) == 0
     assert f"Of {len(causes)} outages, {of_causes['named']} got their cause, and {of_causes['called_healthy']} " in page
     assert f"took {max(int(row['seconds']) for row in causes)} s" in page
+
+
+def test_the_figures_of_the_labelled_outages_are_those_of_their_first_tries() -> None:
+    rows = [row for row in _first_tries("causes.csv") if row["repairable"]]
+    counts = Counter(key for row in rows for key in row if row[key] == "True")
+    wrong = sum(bool(row["wrong_repairs"]) for row in rows)
+    page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+    readme = (ROOT / "README.md").read_text(encoding="utf-8")
+    assert f"Of {len(rows)} outages, {counts['named']} got their cause, and {counts['called_healthy']} were" in page
+    recovered = f"could repair {counts['repairable']}, and {counts['recovered']} of these recovered"
+    assert f"{recovered}. {wrong} got a wrong repair" in page
+    assert f"{recovered} at the first try. {wrong} of the {len(rows)} got a wrong repair" in readme
 
 
 @pytest.mark.parametrize(
