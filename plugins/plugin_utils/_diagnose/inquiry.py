@@ -60,8 +60,10 @@ def inquiry(diagnosis: Diagnosis, cluster: Cluster) -> Inquiry | None:
 def _known_cause(symptom: Finding, path: LogPath | None, cluster: Cluster) -> str:
     """Return the error with which the symptom's program fails, or else the change that the symptom names, or "".
 
-    An error that only says that another program gives no answer is no cause.
+    An error that only says that another program gives no answer is no cause, unless it is why a pod cannot be started.
     """
+    if search(symptom.reason, "start_of_pod_fails") and symptom.code.startswith("workload."):
+        return symptom.reason
     logged = new_lines([(symptom, path)], cluster).new_lines if path is not None else ()
     for error in (symptom.reason, *(line.text for line in logged if line.is_fatal)):
         if error and not search(error, "only_no_answer", "only_a_symptom"):

@@ -697,8 +697,12 @@
   pattern:
     - 'invalid freelist page|freepages: |Page expected to be|invalid page type|already freed|cursor|bbolt'
     - 'invalid database|file size too small|checksum error|boltdb'
-    - 'failed to recover state.*(?:not found|failed to reserve)' # records of the CRI plugin contradict each other
   sample: 'level=warning msg="failed to load plugin io.containerd.metadata.v1.bolt" error="invalid database"'
+- name: runtime_record_damaged # the database opens, but the CRI plugin of containerd cannot load what it holds
+  pattern:
+    - 'failed to recover state: failed to (?:reserve|add|get metadata for) (?:stored )?(?:sandbox|container) '
+    - 'failed to recover state.*(?:not found|failed to read container)'
+  sample: 'error="failed to recover state: failed to reserve sandbox name \"web_shop_4f_0\": name is reserved for \"bd41\""'
 - name: runtime_outer_cause
   pattern: 'out of memory|cannot allocate|no space left|permission denied|input/output error|timeout'
   sample: "failed to start daemon: error while opening volume store metadata database: timeout"
@@ -1046,6 +1050,19 @@
 - name: program_absent # no start of another component cures that
   pattern: '(?:^|: )exec:? \S+: (?:executable file not found|(?:stat \S+ )?no such file|exec format error)'
   sample: "exec /usr/local/bin/web: no such file or directory"
+
+- name: start_of_pod_fails # the kubelet's own step has failed, so this is the cause even if a server gives no answer
+  pattern:
+    - '[Ff]ailed to (?:pull(?: and unpack)? image|resolve reference|get sandbox image)|^Err(?:ImagePull|ImageNeverPull): '
+    - '(?:Mount|Attach|Map)Volume\.\w+ failed|mount failed: |mount\.\w+: '
+    - '[Ff]ailed to (?:create (?:pod sandbox|containerd|shim|a sandbox)|set ?up network|start container)|plugin type=.* failed'
+    - 'OCI runtime \w+ failed|runc create failed|^(?:CreateContainer(?:Config)?|RunContainer|PostStartHook)Error: '
+  sample: 'failed to pull and unpack image "example.org/web:1": dial tcp 10.0.0.9:443: connect: connection refused'
+- name: logged_by_any_kubelet # on a worker without a directory of manifests, and about a container that has just ended
+  pattern:
+    - 'Unable to read config path.*path does not exist, ignoring'
+    - 'Partial failure issuing cadvisor\.ContainerInfoV2'
+  sample: '"Unable to read config path" err="path does not exist, ignoring" path="/etc/kubernetes/manifests"'
 
 # What the reads of a run make other programs log.
 - name: provoked_by_a_run

@@ -72,6 +72,9 @@ def _new_on(path: LogPath, symptom: Finding, cluster: Cluster) -> list[_Seen]:
             return False
         if seen.is_quoted:
             return True
+        # A control plane node needs its manifests.
+        if search(message.text, "logged_by_any_kubelet") and not _lacks_manifests(seen, cluster):
+            return False
         if any(_is_usual(message, theirs, _now(cluster, host)) for host, theirs in of_peers.get(_key(message), ())):
             return False
         if message.earlier and message.count < _FEW and not seen.is_last_word:
@@ -81,6 +84,10 @@ def _new_on(path: LogPath, symptom: Finding, cluster: Cluster) -> list[_Seen]:
         return seen.goes_on or seen.is_last_word or (began is not None and seen.first <= began + _AFTER)
 
     return [seen for seen in on_path if is_new(seen) and not search(seen.message.text, "only_an_echo")]
+
+
+def _lacks_manifests(seen: _Seen, cluster: Cluster) -> bool:
+    return cluster.node(seen.host).is_master and "config path" in seen.message.text
 
 
 def _is_provoked(seen: _Seen, symptom: Finding) -> bool:

@@ -95,14 +95,16 @@ def _down(node: Node, cluster: Cluster) -> Verdict:
     explained_by=("host.disk_full", "host.readonly_root"),
     runbooks=("containerd-sock-connection-refused",),
     advice=Advice(
-        "save the images that no registry has; then stop the runtime, and move the database that its log names aside"
+        "if the runtime's log names a sandbox or a container, remove only that record, as the runbook shows. Otherwise "
+        "save the images that no registry has, stop the runtime, and move the database that its log names aside"
     ),
 )
 def _database(node: Node, cluster: Cluster) -> Verdict:
-    """A database of containerd or Docker is corrupted, or lists layers of containerd that were deleted.
+    """A database of containerd or Docker is corrupted, lists layers of containerd that were deleted, or has a record
+    that containerd's CRI plugin cannot load.
 
-    Repair: `runtime_database`: moves it away, and copies the images of kube-system from another node if they are lost
-    with it. Pods are created again by the kubelet.
+    Repair: `runtime_database`: removes such a record. Otherwise moves the database away, and copies lost images from
+    another node. Pods are created again by the kubelet.
     """
     found = corruption(node)
     if found is None:
@@ -290,7 +292,7 @@ def _interface(node: Node, cluster: Cluster) -> Verdict:
     facts = facts_of(node, RuntimeFacts)
     if facts.cri_unread:
         return CouldNotTell(f"the journal of containerd could not be read: {facts.cri_unread}")
-    if not facts.cri_error or search(facts.cri_error, "runtime_database_damaged"):
+    if not facts.cri_error or search(facts.cri_error, "runtime_database_damaged", "runtime_record_damaged"):
         return Ok()
     found = match(facts.cri_error)
     advice = f": {found.rule.advice}" if found else ""

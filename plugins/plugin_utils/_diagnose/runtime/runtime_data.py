@@ -37,6 +37,8 @@ class Corruption:
     is_running: bool = False
     # containerd works, and its databases list unpacked layers that are gone
     has_lost_layers: bool = False
+    # containerd opens its databases, and its CRI plugin cannot load a sandbox or a container in them
+    is_of_records: bool = False
 
 
 def corruption(node: Node) -> Corruption | None:
@@ -66,6 +68,9 @@ def _lost_layers(node: Node) -> Corruption | None:
 
 def corruption_in(crash: Crash) -> Corruption | None:
     """Return the corrupted database that this crash points to, or None."""
+    # First, because this error names a pod, which may be called "timeout" or "cursor".
+    if crash.unit == "containerd" and search(crash.said, "runtime_record_damaged"):
+        return Corruption(crash, "its record of a sandbox or a container", is_of_records=True)
     if search(crash.said, "runtime_outer_cause"):
         return None
     if crash.unit == "containerd" and search(crash.said, "runtime_database_damaged"):

@@ -24,6 +24,7 @@ __all__ = [
     "copy_held",
     "copy_image",
     "copy_needed",
+    "copy_of_pods",
     "listed",
     "load_own",
     "own_images",
@@ -68,6 +69,19 @@ def copy_needed(work: Work, step: Step[NeededArgs]) -> Iterator[StepResult]:
         yield work.outcome(min(trials, key=lambda answer: (bool(answer.failure), not answer.changed)), step.title)
     else:
         yield StepResult(lines=("no container could be tried: the kubelet must pull the pause image first",))
+
+
+def copy_of_pods(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:
+    """Copy the lost images of the node's applications. A failure is only noted: the kubelet may still pull them."""
+    for image in step.args.get("of_pods", ()):
+        try:
+            part = copy_image(work, step, image, is_only=True, is_own=True)
+        except (StepRefused, AnsibleError) as error:
+            part = StepResult(lines=(f"{error}",))
+        if part.failed:
+            yield StepResult(lines=(part.failed,))
+        else:
+            yield part
 
 
 @contextmanager

@@ -4,9 +4,10 @@
 # containerd are moved, which are useless without the databases; files of other programs beside them stay.
 # KR_ARG_SHARED: the operator accepts that images, and containers of others such as nerdctl, are lost.
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
-# If the runtime does not start, report its crash (with the probe's kr_crash_words).
-# Needs: kubelet_lib.sh runtime_lib.sh runtime.sh
-# Optional: addresses daemon docker_root part root shared supplied unit
+# KR_ARG_RECORDS: move nothing, and only remove the records that containerd's CRI plugin cannot load.
+# If the runtime does not start, report its crash.
+# Needs: kubelet_lib.sh runtime_lib.sh runtime_records.sh
+# Optional: addresses daemon docker_root part records root shared supplied unit
 KR_OLD_DATA=$KR_ARG_ROOT/kuberevive-$KR_RUN
 
 # kr_refuse_loss CODE TEXT: refuse, and name the consent that would accept the loss.
@@ -69,32 +70,37 @@ kr_free_addresses() {
   mkdir -p "$KR_OLD_DATA/addresses" && mv "$@" "$KR_OLD_DATA/addresses/" && kr_did "freed $# addresses of its pods"
 }
 
-# The runtime would forget running containers, and the kubelet would start all of them a second time.
-if kr_shims; then
-  kr_refuse containers_run \
-    "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"
-fi
-# shellcheck disable=SC2086 # a pattern
-set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
-[ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
-if [ "$KR_ARG_UNIT" = containerd ]; then
-  # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
-  kr_room "$KR_ARG_ROOT" 1048576 102400 "a second copy of the images"
-fi
-[ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only # last, because it asks for consent
-kr_no_obstacle
-kr_stop_daemons
-for kr_directory; do
-  kr_to=$KR_OLD_DATA${kr_directory#"$KR_ARG_ROOT"}
-  [ ! -e "$kr_to" ] || kr_fail "$kr_directory was replaced in this run, and is corrupted again"
-  { mkdir -p "${kr_to%/*}" && mv "$kr_directory" "$kr_to"; } || kr_fail "could not move $kr_directory to $KR_OLD_DATA"
-done
-kr_journal "aside $KR_ARG_ROOT $KR_OLD_DATA"
-kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $KR_OLD_DATA"
-kr_to_do "delete $KR_OLD_DATA when everything is running"
-kr_free_addresses
-kr_began=$(date +%s)
-(kr_runtime_up start) </dev/null || {
-  kr_value crash "$(kr_log_end 5 "$KR_ARG_UNIT.service" 5000 "$kr_began" bare | kr_crash_words | tr '\n' ' ')"
-  exit 4
+kr_move_data() {
+  local directory target began
+  # The runtime would forget running containers, and the kubelet would start all of them a second time.
+  if kr_shims; then
+    kr_refuse containers_run \
+      "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"
+  fi
+  # shellcheck disable=SC2086 # a pattern
+  set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
+  [ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
+  if [ "$KR_ARG_UNIT" = containerd ]; then
+    # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
+    kr_room "$KR_ARG_ROOT" 1048576 102400 "a second copy of the images"
+  fi
+  [ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only # last, because it asks for consent
+  kr_no_obstacle
+  kr_stop_daemons
+  for directory; do
+    target=$KR_OLD_DATA${directory#"$KR_ARG_ROOT"}
+    [ ! -e "$target" ] || kr_fail "$directory was replaced in this run, and is corrupted again"
+    { mkdir -p "${target%/*}" && mv "$directory" "$target"; } || kr_fail "could not move $directory to $KR_OLD_DATA"
+  done
+  kr_journal "aside $KR_ARG_ROOT $KR_OLD_DATA"
+  kr_did "moved $KR_ARG_ROOT/${KR_ARG_PART:-io.containerd.*} to $KR_OLD_DATA"
+  kr_to_do "delete $KR_OLD_DATA when everything is running"
+  kr_free_addresses
+  began=$(date +%s)
+  (kr_runtime_up start) </dev/null || {
+    kr_report_crash "$began"
+    exit 4
+  }
 }
+
+if [ -n "${KR_ARG_RECORDS:-}" ]; then kr_remove_records; else kr_move_data; fi

@@ -1,8 +1,8 @@
-"""Start the container runtime without its corrupted database, and copy the images of kube-system from a peer."""
+"""Start the container runtime without its bad records or its corrupted database, and copy lost images from a peer."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
 from dataclasses import replace
 
 from ..._diagnose.runtime.runtime_data import Corruption, corruption_in
@@ -11,12 +11,14 @@ from ..._transport.answer import Answer
 from ...model import Step
 from ..step_report import StepResult
 from ..transfer.image_args import DatabaseArgs
-from ..work import Work
-from .image_transfer import copy_needed, load_own, own_images
+from ..work import StepRefused, Work
+from .image_transfer import copy_needed, copy_of_pods, load_own, own_images
 
 __all__ = ["apply"]
 
 _SCRIPTS = "runtime_database.sh"
+_ROUNDS = 10  # some errors name one record at a time
+_LOSS = "runtime.database_corrupted"  # a consent
 
 
 def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:
@@ -24,10 +26,41 @@ def apply(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:
 
     The kubelet is started later in the run. It pulls what else is missing, if the node reaches a registry.
     """
+    if step.args.get("records"):
+        is_settled = yield from _remove_records(work, step)
+        if is_settled:
+            return
+        step = replace(step, args={**step.args, "records": False})
     with own_images(work, step) as saved:
         yield from _move_databases_away(work, step)
         yield from load_own(work, step, saved)
     yield from copy_needed(work, step)
+    yield from copy_of_pods(work, step)
+
+
+def _remove_records(work: Work, step: Step[DatabaseArgs]) -> Generator[StepResult, None, bool]:
+    """Remove records while containerd names further ones. Return False if it has to start with new databases.
+
+    That always needs consent, because the images are still whole.
+    """
+    for number in range(1, _ROUNDS + 1):
+        answer = work.pipe(_SCRIPTS, step.args)
+        result = work.outcome(answer, step.title)
+        found = corruption_in(Crash("containerd", answer.values.get("crash", "").strip()))
+        has_removed = bool(answer.values.get("removed", "").strip())
+        if found is None or (has_removed and number == _ROUNDS):
+            yield result
+            return True
+        yield replace(result, failed="")
+        if not has_removed:
+            break
+    if not step.args["shared"]:
+        reason = (
+            "no record is left that could be removed, and containerd still exits. With new databases, it loses each "
+            "image that no other node and no registry has: make sure that this node reaches a registry"
+        )
+        raise StepRefused("no_record", reason, _LOSS)
+    return False
 
 
 def _move_databases_away(work: Work, step: Step[DatabaseArgs]) -> Iterator[StepResult]:

@@ -176,6 +176,12 @@ def _effect_database(node: Node, args: object) -> Node:
 
 
 def _database_files(args: DatabaseArgs) -> Iterator[FileChange]:
+    if args.get("records"):
+        yield FileChange(f"{args['root']}/io.containerd.metadata.v1.bolt/meta.db", "is saved, and loses those records")
+        if args["addresses"]:
+            yield FileChange(args["addresses"], "the addresses of the removed sandboxes are moved to the run directory")
+        if not args["shared"]:
+            return
     says = f"is moved to {args['root']}/kuberevive-RUN"
     yield FileChange(f"{args['root']}/{args['part'] or 'io.containerd.*'}", says)
     if args["unit"] == "containerd" and args["addresses"]:
@@ -195,14 +201,19 @@ StepKind[DatabaseArgs](
     alone=True,
     restarts=Restarts("kubelet"),
     visits=Visits(own=("kubelet",)),
-    free="moves the runtime's own corrupted database away while no container runs",
+    free="removes bad records of ended containers, or moves the runtime's corrupted database away while none runs",
     files=_database_files,
-    undo=Undoing("never", "the containers of today are in the new databases"),
+    undo=Undoing("never", "the earlier databases lack the containers of today"),
     doc="""Start containerd or Docker without a corrupted database.
 
-Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database of
-networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are copied
-from another node, and a pause container must run.
+If containerd opens its database, but its CRI plugin cannot load a record, the database is saved and only that record is
+removed. Of two sandboxes or containers with one name, the running one stays, or else the newer one. Images stay, and
+running containers go on. Refused if a record that has to go still runs. If containerd exits although no record is left
+to remove, the rest of this repair needs the consent C(runtime.database_corrupted).
+
+If containerd cannot read a database, all its data is moved to a subdirectory. Of Docker, only the file that it cannot
+read: its database of networks or of volumes, its list of images, or its build cache. Then the lost images of
+kube-system and of the node's pods are copied from other nodes that have them, and a pause container must run.
 
 If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them
 again.
@@ -210,9 +221,9 @@ again.
 With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What containers
 had written outside of volumes is lost.
 
-Refused while containers of the node are running, because the runtime would no longer know them. If no other node of the
-same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
-C(runtime.database_corrupted).
+No database is moved while containers of the node are running, because the runtime would no longer know them. If no
+other node of the same role has the images, or if there are containers that are not those of Kubernetes, this needs the
+consent C(runtime.database_corrupted).
 """,
 ).register()
 

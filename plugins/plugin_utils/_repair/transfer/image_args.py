@@ -32,3 +32,8 @@ class DatabaseArgs(NeededArgs):
     shared: bool
     supplied: bool
     keeps: bool
+    # Only records of containerd's CRI plugin are removed.
+    records: bool
+    config: str
+    # The images of the applications' pods on the node.
+    of_pods: list[str]
