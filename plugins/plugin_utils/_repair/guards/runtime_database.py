@@ -41,7 +41,7 @@ def _ask_for_loss(node: Node, images: list[str]) -> Refuse:
     )
     examples = f"; its pods need {briefly(images)}" if images else ""
     choice = Choice(
-        "start the container runtime without its corrupted database",
+        "",  # the terms of the consent say what the repair does
         is_proposed=True,
         loses=(f"each image of {node.name} that no other node and no registry has{examples}",),
     )

@@ -227,3 +227,39 @@ def test_the_last_line_of_a_program_that_runs_does_not_date_the_failure(monkeypa
     assert texts(STUCK, w1=[said("kubelet", "as always", since=9000, is_last=True), said("kubelet", QUOTED)]) == [
         QUOTED
     ]
+
+
+@pytest.mark.parametrize(
+    ("error", "is_cause"),
+    [
+        ('failed to pull and unpack image "a.org/web:1": read udp 10.0.0.1:53: read: connection refused', True),
+        ('failed to resolve reference "a.org/web:1": dial tcp 10.0.0.9:443: i/o timeout', True),
+        ('MountVolume.SetUp failed for volume "data": mount.nfs: Connection timed out', True),
+        ('plugin type="calico" failed (add): dial tcp 10.96.0.1:443: connect: connection refused', True),
+        ("failed to create containerd task: context deadline exceeded", True),
+        ("OCI runtime create failed: read init-p: connection reset by peer", True),
+        ("Readiness probe failed: dial tcp 10.244.1.2:80: connect: connection refused", False),
+        ("dial tcp 10.96.7.7:5432: connect: connection refused", False),
+    ],
+)
+def test_the_error_with_which_a_pod_cannot_be_started_is_a_cause(error, is_cause):
+    down = Finding("workload.down", "m1", "critical", "shop/web is down", reason=error)
+    assert inquiry.inquiry(diagnosis(down), logging()).causes == (error if is_cause else "",)
+
+
+NO_MANIFESTS = '"Unable to read config path" err="path does not exist, ignoring" path="/etc/kubernetes/manifests"'
+NO_STATISTICS = '"Partial failure issuing cadvisor.ContainerInfoV2" err="partial failures: RecentStats: unable to find"'
+
+
+@pytest.mark.parametrize(
+    ("host", "text", "is_shown"),
+    [
+        ("w1", NO_MANIFESTS, False),
+        ("w1", NO_STATISTICS, False),
+        ("m1", NO_STATISTICS, False),
+        ("m1", NO_MANIFESTS, True),
+    ],
+)
+def test_what_any_kubelet_logs_is_left_out(host, text, is_shown):
+    found = texts(replace(STUCK, host=host), **{host: [said("kubelet", QUOTED), said("kubelet", text)]})
+    assert len(found) == 1 + is_shown
