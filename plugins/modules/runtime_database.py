@@ -9,17 +9,21 @@ module: runtime_database
 short_description: Start containerd or Docker without a corrupted database
 version_added: 1.0.0
 description:
-  - "Of containerd, all its data is moved to a subdirectory. Of Docker, only the file that it cannot read: its database
-    of networks or of volumes, its list of images, or its build cache. Then the images of kube-system that are lost are
-    copied from another node, and a pause container must run."
+  - If containerd opens its database, but its CRI plugin cannot load a record, the database is saved and only that
+    record is removed. Of two sandboxes or containers with one name, the running one stays, or else the newer one.
+    Images stay, and running containers go on. Refused if a record that has to go still runs. If containerd exits
+    although no record is left to remove, the rest of this repair needs the consent C(runtime.database_corrupted).
+  - "If containerd cannot read a database, all its data is moved to a subdirectory. Of Docker, only the file that it
+    cannot read: its database of networks or of volumes, its list of images, or its build cache. Then the lost images of
+    kube-system and of the node's pods are copied from other nodes that have them, and a pause container must run."
   - If only the unpacked layers of containerd are lost, it exports the images of its containers first, and imports them
     again.
   - With containerd alone, the kubelet creates all pods of the node again, and their addresses are freed. What
     containers had written outside of volumes is lost.
-  - Refused while containers of the node are running, because the runtime would no longer know them. If no other node of
-    the same role has the images, or if there are containers that are not those of Kubernetes, this needs the consent
-    C(runtime.database_corrupted).
-  - "C(rollback.yml) never undoes this repair: the containers of today are in the new databases."
+  - No database is moved while containers of the node are running, because the runtime would no longer know them. If no
+    other node of the same role has the images, or if there are containers that are not those of Kubernetes, this needs
+    the consent C(runtime.database_corrupted).
+  - "C(rollback.yml) never undoes this repair: the earlier databases lack the containers of today."
 options:
   allow:
     description:
