@@ -70,22 +70,24 @@ kr_free_addresses() {
   mkdir -p "$KR_OLD_DATA/addresses" && mv "$@" "$KR_OLD_DATA/addresses/" && kr_did "freed $# addresses of its pods"
 }
 
-kr_move_data() {
-  local directory target began
+# kr_may_move PATH…: refuse unless these paths can be moved.
+kr_may_move() {
   # The runtime would forget running containers, and the kubelet would start all of them a second time.
   if kr_shims; then
     kr_refuse containers_run \
       "containers of this node are still running, and $KR_ARG_DAEMON would no longer know them: reboot the node first"
   fi
-  # shellcheck disable=SC2086 # a pattern
-  set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
   [ -e "$1" ] || kr_refuse not_there "$1 does not exist: $KR_ARG_DAEMON has its data in another directory"
   if [ "$KR_ARG_UNIT" = containerd ]; then
     # The old images stay beside the new ones, and no garbage collection of the kubelet sees them.
     kr_room "$KR_ARG_ROOT" 1048576 102400 "a second copy of the images"
   fi
   [ -n "$KR_ARG_SHARED" ] || kr_of_kubernetes_only # last, because it asks for consent
-  kr_no_obstacle
+}
+
+# kr_move_data PATH…: move these paths away, and start the runtime.
+kr_move_data() {
+  local directory target began
   kr_stop_daemons
   for directory; do
     target=$KR_OLD_DATA${directory#"$KR_ARG_ROOT"}
@@ -103,4 +105,8 @@ kr_move_data() {
   }
 }
 
-if [ -n "${KR_ARG_RECORDS:-}" ]; then kr_remove_records; else kr_move_data; fi
+# shellcheck disable=SC2086 # a pattern
+set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
+if [ -n "${KR_ARG_RECORDS:-}" ]; then kr_may_remove_records; else kr_may_move "$@"; fi
+kr_no_obstacle
+if [ -n "${KR_ARG_RECORDS:-}" ]; then kr_remove_records; else kr_move_data "$@"; fi

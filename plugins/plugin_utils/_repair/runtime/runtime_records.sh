@@ -152,14 +152,16 @@ kr_report_crash() {
   kr_value crash "$(kr_log_end 5 "$KR_ARG_UNIT.service" 5000 "$1" bare | kr_crash_words | tr '\n' ' ')"
 }
 
+kr_may_remove_records() {
+  if ! kr_have containerd || ! kr_have ctr; then
+    kr_refuse no_client "containerd and ctr are needed to remove a record, and one of them is not in PATH"
+  fi
+}
+
 # kr_remove_records: remove the records, and start containerd. If it exits again, report its crash, and whether anything
 # was removed.
 kr_remove_records() {
   local records running surplus busy id name began
-  if ! kr_have containerd || ! kr_have ctr; then
-    kr_refuse no_client "containerd and ctr are needed to remove a record, and one of them is not in PATH"
-  fi
-  kr_no_obstacle
   KR_HAS_REMOVED=
   kr_trap_signals
   trap 'kr_private_stop; kr_unit_start 10 containerd start --no-block' EXIT
