@@ -16,7 +16,7 @@ from ..views import etcd_membership as view
 from ..views.backups import restore_consent
 from ..views.etcd_access import closed, no_reference
 from ..views.etcd_corruption import agreement, alarmed, must_be_compared, revision_lines, why_not_compared
-from ..views.etcd_unused import runs_elsewhere, unused_data
+from ..views.etcd_unused import list_both, runs_elsewhere, unused_data
 from ..views.etcd_volume import unmounted
 from ..views.rbac import started_empty
 from ..views.rbac import view as role_view
@@ -402,10 +402,16 @@ def _both_copies(facts: EtcdFacts, save: str) -> tuple[str, ...]:
     running = f"is at revision {facts.status.revision}" if facts.status else "does not answer"
     running += "" if facts.objects is None else f", and has {facts.objects} objects"
     if not facts.wal_files:
-        return (f"the running etcd {running}", f"{facts.wal_dir} has no *.wal file: etcd would start empty", save)
+        return (
+            f"the running etcd {running}",
+            f"{facts.wal_dir} has no *.wal file: etcd would start empty",
+            *list_both(facts),
+            save,
+        )
     return (
         f"the running etcd {running}",
         f"{facts.data_dir} has a database at revision {other.shown_revision or 'unknown'}, which is not in use",
+        *list_both(facts),
         save if other.is_deleted else "nothing is lost: both copies are on the node",
     )
 

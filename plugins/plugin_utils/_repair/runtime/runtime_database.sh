@@ -6,7 +6,7 @@
 # KR_ARG_SUPPLIED: another node has the images. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
 # KR_ARG_RECORDS: move nothing, and only remove the records that containerd's CRI plugin cannot load.
 # If the runtime does not start, report its crash.
-# Needs: kubelet_lib.sh runtime_lib.sh runtime_records.sh
+# Needs: kubelet_lib.sh runtime_lib.sh runtime_records.sh whole_store.sh
 # Optional: addresses daemon docker_root part records root shared supplied unit
 KR_OLD_DATA=$KR_ARG_ROOT/kuberevive-$KR_RUN
 
@@ -105,6 +105,7 @@ kr_move_data() {
   }
 }
 
+kr_need_whole_store "$KR_ARG_UNIT"
 # shellcheck disable=SC2086 # a pattern
 set -- "$KR_ARG_ROOT"/${KR_ARG_PART:-io.containerd.*}
 if [ -n "${KR_ARG_RECORDS:-}" ]; then kr_may_remove_records; else kr_may_move "$@"; fi
