@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
@@ -13,11 +12,22 @@ from ansible.errors import AnsibleError
 from ..._diagnose.common.grouping import grouped
 from ..._diagnose.health_tests import node_ports, ring
 from ..._diagnose.health_tests.further import Errand
+from ..._diagnose.health_tests.large_packets import LARGE
+from ..._diagnose.health_tests.log_requests import (
+    HAS_ENDED,
+    NO_ANSWER,
+    NO_POD,
+    LogResult,
+    log_path,
+    log_pod,
+    log_results,
+    still_runs,
+)
 from ..._diagnose.health_tests.other_pods import other_requests
 from ..._diagnose.health_tests.policies.verdict import Policies
 from ..._diagnose.views.leases import heartbeats
 from ..._inspect.health_tests import listing, offered
-from ..._inspect.health_tests.listing import Listing, Place
+from ..._inspect.health_tests.listing import Listing, Place, RunningPod
 from ..._inspect.health_tests.offered import Offered
 from ..._inspect.health_tests.pod_requests import RequestResults, Services
 from ..._repair.clients.api_access import asking_args
@@ -34,8 +44,7 @@ _ASKS = "further_requests.sh"
 _DNS_PODS = 4  # pods of DNS whose forwarders are asked
 SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
 _LIMIT = 60  # seconds
-# The answers to a request for a log that say something about the node, and not about the pod or our own request.
-_OF_THE_NODE = re.compile(r"200|5..|40[13](?!.*resource pods/log)|000 curl: \(28\) Operation")
+_LOG_PODS = 2  # pods of a node whose logs are tried, if the first has ended
 BEGUN = "asking"  # the note of when the newest round began, and with which canaries
 _NOT_ENTERED = "the network namespace of no pod could be entered"
 _LOGS = ""  # among the hosts, this name stands for the job that reads the logs
@@ -92,6 +101,27 @@ def _why_silent(first: RequestResults, second: RequestResults, due: list[ring.Du
     return second.untried or ("" if has_ended else first.untried)
 
 
+def _without_result(
+    errands: Mapping[str, Errand], results: Mapping[str, RequestResults], logs: Mapping[str, LogResult]
+) -> dict[str, dict[str, str]]:
+    """Map each host to the health tests that were due for it and have no result, each with the reason."""
+    due: set[tuple[str, str]] = set()
+    done: set[tuple[str, str]] = set()
+    for host, errand in errands.items():
+        due |= {(host, request.health_test) for request in errand.due}
+        due |= {(attempt.to_host, node_ports.NODE_PORT) for attempt in errand.ports}
+    for host, result in results.items():
+        answered = (request for request in result.questions if not request.has_failed)
+        due |= {(request.destination_host, LARGE) for request in answered if request.function == "pod_to_pod"}
+        done |= {(host, request.function) for request in result.questions}
+        done |= {(attempt.to_host, node_ports.NODE_PORT) for attempt in result.further.ports}
+        done |= {(sizing.destination_host, LARGE) for sizing in result.further.sizes}
+    found = {host: {"logs": result.untested} for host, result in logs.items() if result.untested}
+    for host, health_test in sorted(due - done):
+        found.setdefault(host, {})[health_test] = "the test was due, and has no result"
+    return found
+
+
 class _Round:
     """One round of requests. `nodes` maps the hosts to the names of their Node objects."""
 
@@ -121,11 +151,13 @@ class _Round:
         if node_ports.are_in_doubt(results.values(), self.cluster):
             results = self._ports_confirmed(results, errands)
         logs, now = self.store.note(f"asked-{_LOGS}"), datetime.now(timezone.utc)
+        untested = _without_result(errands, results, logs)
         return listed.services, unread | {
             host: replace(
                 each,
                 at=now,
-                log=logs.get(host, ""),
+                log=logs.get(host, LogResult()).log,
+                untested=untested.get(host, {}),
                 stray=ring.stray(places, host) if host in places else (),
                 shared=ring.shared(places[host]) if host in places else {},
             )
@@ -199,9 +231,11 @@ class _Round:
         except (ValueError, LookupError):
             return listed
 
-    def _read(self, do: str, paths: list[str], also: Sequence[str] = ()) -> Answer:
-        args = {**asking_args(self.master), "do": do, "confs": self.confs, "paths": paths, "also": also}
-        return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, self.master.name))
+    def _read(self, do: str, paths: list[str], also: Sequence[str] = (), at: Node | None = None) -> Answer:
+        master = at or self.master
+        confs = self.confs if master.name == self.master.name else master.layout.admin_confs
+        args = {**asking_args(master), "do": do, "confs": confs, "paths": paths, "also": also}
+        return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, master.name))
 
     def _list(self, *, with_policies: bool, also: Sequence[str] = ()) -> Listing:
         """List the nodes and their pods. What was listed of `also` replaces self.offered."""
@@ -230,13 +264,37 @@ class _Round:
             further=errand.answers(host, answer.rest),
         )
 
-    def _logs(self, places: Mapping[str, Place]) -> dict[str, str]:
-        """Map hosts to "ok", or to the error of their log."""
-        pods = {host: [pod.name for pod in place.all_pods if pod.ready == "1/1"] for host, place in places.items()}
-        hosts = {f"/api/v1/namespaces/{of[0].replace('/', '/pods/')}/log": host for host, of in pods.items() if of}
-        rows = (line.split(" ", 3) for line in self._read("logs", list(hosts)).rest)
-        return {
-            hosts[row[1]]: "ok" if row[2] == "200" else "".join(row[3:]) or f"HTTP {row[2]}"
-            for row in rows
-            if len(row) > 2 and row[1] in hosts and _OF_THE_NODE.match(" ".join(row[2:]))
-        }
+    def _logs(self, places: Mapping[str, Place]) -> dict[str, LogResult]:
+        """Request a log of each host. If the request fails for a pod that has ended since, try another pod."""
+        results = dict.fromkeys(places, LogResult(untested=NO_POD))
+        tried: list[RunningPod] = []
+        for __ in range(_LOG_PODS):
+            pods = {host: pod for host, place in places.items() if (pod := log_pod(place, tried))}
+            results |= self._request_logs(pods, places)
+            failed = [host for host in pods if results[host].has_failed]
+            if not failed:
+                break
+            later = self._list(with_policies=False).places
+            places = {host: later[host] for host in failed if host in later and not still_runs(pods[host], later[host])}
+            results |= dict.fromkeys(places, LogResult(untested=HAS_ENDED))
+            tried += pods.values()
+        return results
+
+    def _request_logs(self, pods: Mapping[str, RunningPod], places: Mapping[str, Place]) -> dict[str, LogResult]:
+        """Request the log of each host's pod."""
+        results = {}
+        askers = {host: self._log_asker(host, places[host]) for host in pods}
+        for name, hosts in grouped((asker.name, host) for host, asker in askers.items()).items():
+            answer = self._read("logs", [log_path(pods[host]) for host in hosts], at=self.cluster.node(name))
+            answered = log_results(answer.rest)
+            missing = LogResult(untested=NO_ANSWER if answer.done else f"{NO_ANSWER}: {answer.why}")
+            results |= {host: answered.get(log_path(pods[host]), missing) for host in hosts}
+        return results
+
+    def _log_asker(self, host: str, place: Place) -> Node:
+        """Choose the API server. It reaches its own node at any address, so a peer tests an unadvertised one."""
+        api = self.master.apiserver
+        if host != self.master.name or api is None or place.address in ("", api.address):
+            return self.master
+        others = (n for n in self.cluster.masters if n.name != host and n.controllers and n.controllers.api_answers)
+        return next(others, self.master)

@@ -10,6 +10,7 @@ from functools import partial
 from ..._diagnose.edits.peers import candidates, host_candidate, peer_of, troubled_hosts, wants_stored
 from ..._diagnose.kubelet.kubelet_config import has_lost_config
 from ..._diagnose.nodes.lost_directory import has_lost_directory
+from ..._diagnose.settings.node_address import advertised_addresses, reported_address
 from ..._diagnose.views.leases import kubelet_version
 from ..._inspect.edits import history as history_facts
 from ..._inspect.edits import mirror_pods
@@ -72,6 +73,8 @@ def _ask(work: Reader, cluster: Cluster, host: str, section: str) -> Section | s
     """Run one probe section on the host. Return the section, or why there is none."""
     minor = minor_of(kubelet_version(cluster.node(host), cluster)) if section == "stored" else None
     more = {"MINOR": str(minor)} if minor and minor < _PLAIN_NAME_SINCE else {}
+    if section == "changes" and (reported := reported_address(cluster, cluster.node(host))):
+        more = {"REPORTED": reported, "SERVERS": " ".join(advertised_addresses(cluster))}
     return ask_sections(work, cluster, host, [section], more)[section]
 
 

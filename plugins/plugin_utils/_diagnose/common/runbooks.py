@@ -41,6 +41,7 @@ ERRORS = {
     ),
     "etcd-database-is-damaged": _Error(("etcd_database_damaged",), codes="etcd."),
     "exec-format-error": _Error(("program_damaged",)),
+    "kubectl-logs-fails": _Error(pattern="--node-ip", codes="host.setting_wrong", needs_error=True),
     "no-space-left-on-device": _Error(pattern=r"(?:write|open|mkdir) /\S*: no space left on device"),
     "read-only-file-system": _Error(pattern=r"(?i)(?:write|open|mkdir) /\S*: read-only file system", codes="etcd."),
     "running-with-swap-on-is-not-supported": _Error(("swap_on",)),

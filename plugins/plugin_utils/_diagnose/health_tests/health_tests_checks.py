@@ -12,6 +12,7 @@ from ..common.health_tests import Proof
 from ..common.shared_causes import CERT_UNUSABLE, NO_POD_STARTS, NODE_NOT_READY
 from ..workloads.answers import answers_of, attempted, failed_requests
 from .large_packets import losses, lost_above, size_proofs
+from .log_requests import NO_ANSWER
 from .node_ports import closed_ports, open_on, port_proofs, unreached
 from .outside_names import zones_on
 
@@ -188,13 +189,16 @@ def _answered_anywhere(cluster: Cluster) -> frozenset[str]:
     why_manual="no certificate or firewall of the nodes was found to be at fault",
 )
 def _logs(node: Node, cluster: Cluster) -> Verdict:
-    """The API server cannot read a pod's log on a Ready node.
+    """The API server cannot read the log of a running pod on a Ready node.
 
     Repair: repair its cause; the error of the API server is reported.
     """
     log = cluster.asked[node.name].log if node.name in cluster.asked else ""
+    why = cluster.asked[node.name].untested.get("logs", "") if node.name in cluster.asked else ""
+    if why.startswith(NO_ANSWER):
+        return CouldNotTell(why, vital="it is unknown whether logs are served")
     if not log:
-        return NotApplicable("no log of this node was requested")
+        return NotApplicable(why or "no log of this node was requested")
     if log == "ok":
         return Ok()
     return Found("critical", f"the API server cannot read logs on {node.name}", (log,), settling=True, reason=log)

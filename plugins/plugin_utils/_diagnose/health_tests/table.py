@@ -65,7 +65,7 @@ def table(cluster: Cluster, findings: Collection[Finding]) -> tuple[Row, ...]:
 def proofs(cluster: Cluster, findings: Collection[Finding]) -> tuple[Proof, ...]:
     """Return what the tests and the critical findings say of each health test on each node."""
     tested = [*_writes(cluster), *_of_canaries(cluster), *_of_requests(cluster), *_of_endpoints(cluster)]
-    tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster)]
+    tested += [*size_proofs(cluster), *port_proofs(cluster), *name_proofs(cluster), *_without_result(cluster)]
     # A finding only says that a health test may be broken. If pods have asked, their answers decide.
     decided = {each.health_test for each in tested if each.state != "not_tested"} & {*ASKED, "logs"}
     for finding in findings:
@@ -113,6 +113,11 @@ def _of_requests(cluster: Cluster) -> Iterator[Proof]:
             yield from (Proof(name, host, "not_tested", f"{host}: {results.untried}") for name in due)
         if results.log == "ok":
             yield Proof("logs", host, "works", "the API server read a log")
+
+
+def _without_result(cluster: Cluster) -> Iterator[Proof]:
+    for host, results in cluster.asked.items():
+        yield from (Proof(name, host, "not_tested", f"{host}: {why}") for name, why in results.untested.items())
 
 
 def _of_endpoints(cluster: Cluster) -> Iterator[Proof]:

@@ -28,6 +28,8 @@ class Correction:
     component: str
     # The new text of each file; None removes the file. Empty if the node does not show the right value.
     texts: Mapping[ConfigFile, str | None] = field(default_factory=dict)
+    # What else changes with the setting, each as a clause.
+    follows: tuple[str, ...] = ()
 
 
 def places_of(files: Sequence[ConfigFile], keys: Collection[str]) -> list[Place]:

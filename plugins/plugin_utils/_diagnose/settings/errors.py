@@ -35,6 +35,8 @@ class Error:
     addon_host: str = ""
     # NAMESPACE/NAME of that add-on's failing pods on this node.
     pods: tuple[str, ...] = ()
+    # The health test that has failed on this node with the message, if any.
+    health_test: str = ""
 
 
 @once

@@ -18,7 +18,7 @@ __all__: list[str] = []
     layer="kubelet",
     needs=("kubelet",),
     at_boot="stays",
-    runbooks=("a-bad-edit", "coredns-crashloopbackoff"),
+    runbooks=("a-bad-edit", "coredns-crashloopbackoff", "kubectl-logs-fails"),
     advice=Advice("{correction}", "systemctl cat kubelet", is_exact=True),
 )
 def _settings(node: Node, cluster: Cluster) -> list[Verdict]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ...model import Cluster, Finding, once
 from .changed_files import changed_files
 from .correction import Correction
+from .node_address import node_address
 from .right_values import right_values
 
 __all__ = ["CODE", "corrections", "is_explained"]
@@ -16,7 +17,7 @@ CODE = "host.setting_wrong"
 def corrections(cluster: Cluster, host: str) -> tuple[Correction, ...]:
     """Return the wrong settings at which the node's errors point. The way back from a change comes first."""
     node = cluster.node(host)
-    return (*changed_files(cluster, node), *right_values(cluster, node))
+    return (*changed_files(cluster, node), *right_values(cluster, node), *node_address(cluster, node))
 
 
 def is_explained(finding: Finding, cluster: Cluster) -> bool:

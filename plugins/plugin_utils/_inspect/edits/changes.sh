@@ -235,9 +235,42 @@ kr_available_in_containerd() {
   done
 }
 
+# kr_interface_kind INTERFACE: print "vpn", "bridge" for one without a port to the outside, "nat", or nothing.
+kr_interface_kind() {
+  local port
+  # The user-mode networks of VirtualBox and QEMU give each guest this address and this gateway.
+  if kr_limit 2 ip route show dev "$1" | grep -q 'via 10\.0\.2\.2 ' &&
+    kr_limit 2 ip -o addr show dev "$1" | grep -q ' 10\.0\.2\.15/24 '; then
+    echo nat
+  elif [ -e "/sys/class/net/$1/tun_flags" ] || grep -qsxE 'DEVTYPE=(wireguard|ppp)' "/sys/class/net/$1/uevent"; then
+    echo vpn
+  elif [ -d "/sys/class/net/$1/bridge" ]; then
+    for port in "/sys/class/net/$1/brif"/*; do
+      case ${port##*/} in '*' | veth* | vnet* | tap* | *-nic) ;; *) return ;; esac
+    done
+    echo bridge
+  fi
+}
+
+# kr_available_addresses: report the network and kind of interface of each address in KR_SET_REPORTED, and the source
+# of the route to each address in KR_SET_SERVERS. No packet is sent.
+kr_available_addresses() {
+  local address
+  kr_have ip || return 0
+  for address in ${KR_SET_REPORTED:-}; do
+    # shellcheck disable=SC2046 # two words: the interface, and the address with its prefix
+    set -- $(kr_limit 2 ip -o addr show | awk -v at="$address/" 'index($4, at) == 1 { print $2, $4; exit }')
+    [ $# -ne 2 ] || kr_val has_address "$2 $(kr_interface_kind "$1")"
+  done
+  for address in ${KR_SET_SERVERS:-}; do
+    kr_val has_source "$address $(kr_limit 2 ip route get "$address" | sed -n 's/.* src \([^ ]*\).*/\1/p')"
+  done
+} 2>/dev/null
+
 # kr_available: report what the node has, so that a setting which names something else can be corrected.
 kr_available() {
   kr_available_files
+  kr_available_addresses
   if [ ! -S "$KR_SOCKET" ]; then kr_available_sockets
   elif [ "$KR_RUNTIME" = containerd ]; then kr_available_in_containerd; fi
   kr_progress

@@ -134,6 +134,10 @@ class Available:
     pause_images: tuple[str, ...] = ()
     # those of containerd that work, and have unpacked images
     snapshotters: tuple[str, ...] = ()
+    # ADDRESS/PREFIX of the addresses that the Node reports -> "nat", "vpn", "bridge", or "" for any other interface
+    interfaces: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
+    # the address of an API server -> the source address of the route to it; empty without a route
+    sources: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -236,6 +240,8 @@ def _available(section: Section) -> Available:
         sockets=tuple(section.all("has_socket")),
         pause_images=tuple(section.all("has_pause")),
         snapshotters=tuple(section.all("has_snapshotter")),
+        interfaces=dict(row.partition(" ")[::2] for row in section.all("has_address")),
+        sources=dict(row.partition(" ")[::2] for row in section.all("has_source")),
     )
 
 

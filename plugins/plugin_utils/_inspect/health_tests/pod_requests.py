@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal
 
+from ...codec import OPTIONAL
 from .further import Further
 
 __all__ = ["CANARY", "PodRequest", "Reply", "RequestResults", "Services"]
@@ -77,6 +78,8 @@ class RequestResults:
     # The policy of iptables' FORWARD chain; only read after a failure.
     forward_policy: str = ""
     further: Further = field(default_factory=Further)
+    # Each health test that was due for this node, and has no result -> why.
+    untested: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)

@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import partial
 
 from ..._diagnose.common.enumerations import briefly
+from ..._diagnose.common.health_tests import HEALTH_TESTS, Proof
 from ..._diagnose.settings.wrong_settings import CODE
 from ..._diagnose.workloads.pods import pods_of
 from ...model import Step
 from ..primitives.change_lines.change_files import change_files
 from ..step_report import StepResult
 from ..trial import Act
-from ..trial_criteria import findings_gone
+from ..trial_criteria import findings_gone, health_tests_pass
 from ..trial_goal import Goal
 from ..work import Criterion, StepRefused, Work
 from .config_correct_plan import CorrectArgs, CorrectedSetting
@@ -29,6 +30,8 @@ def apply(work: Work, step: Step[CorrectArgs]) -> Iterator[StepResult]:
         if change["pods"]:
             restart = Act(partial(_end_sandboxes, work, step, change))
             part = change_files(work, step, change, _pods_ready(work, change), then=[restart])
+        elif change["health_test"]:
+            part = change_files(work, step, change, _passes_here(work, change["health_test"]))
         else:
             part = change_files(work, step, change, _symptoms_gone(work, change))
         yield part
@@ -53,6 +56,26 @@ def _pods_ready(work: Work, change: CorrectedSetting) -> Criterion:
         return f"{briefly(waiting)} did not become ready" if waiting else ""
 
     return Criterion(lambda: unready() or unready(), seconds=_SECONDS, goal=Goal(absent=(change["addon"],)))
+
+
+def _passes_here(work: Work, health_test: str) -> Criterion:
+    """Ask that the health test is seen to pass on this node, and that no other one breaks. Refuse if it passes now."""
+    if ("fails", health_test, work.host) not in _states(work.proofs_now()):
+        raise StepRefused("no_failure", "nothing fails any more that this change would repair")
+    anywhere = health_tests_pass(work, [health_test])
+
+    def problem() -> str:
+        if left := anywhere.problem():
+            return left
+        passes = ("works", health_test, work.host) in _states(work.proofs_now())
+        return "" if passes else f"{work.host} was not seen to {HEALTH_TESTS[health_test]}"
+
+    goal = replace(anywhere.goal, functions=((health_test, work.host, ""),))
+    return replace(anywhere, problem=problem, seconds=_SECONDS, goal=goal)
+
+
+def _states(proofs: Iterable[Proof]) -> set[tuple[str, str, str]]:
+    return {(proof.state, proof.health_test, proof.host) for proof in proofs}
 
 
 def _symptoms_gone(work: Work, change: CorrectedSetting) -> Criterion:

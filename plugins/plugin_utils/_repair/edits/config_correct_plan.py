@@ -21,6 +21,8 @@ class CorrectedSetting(ComponentRevert):
     # If an add-on has shown the error: NAMESPACE/NAME of the add-on, and of its failing pods on this node.
     addon: str
     pods: list[str]
+    # If a health test has shown the error: that test, which must pass on this node.
+    health_test: str
 
 
 class CorrectArgs(Conditions):
@@ -44,7 +46,13 @@ def _title(correction: Correction) -> str:
 def _change(node: Node, cluster: Cluster, correction: Correction) -> CorrectedSetting:
     change = single_change(correction.title, correction.texts, on_node(node, cluster, correction.component))
     error = correction.error
-    return {**change, "symptoms": list(error.symptoms), "addon": error.addon, "pods": list(error.pods)}
+    return {
+        **change,
+        "symptoms": list(error.symptoms),
+        "addon": error.addon,
+        "pods": list(error.pods),
+        "health_test": error.health_test,
+    }
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[CorrectArgs]:
@@ -55,7 +63,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     if _CONSENT not in cluster.allow:
         changes = [_change(node, cluster, correction) for correction in possible]
         diff = tuple(line for change in changes for line in change["ways"][0]["diff"])
-        raise Refuse(f"this would {', and '.join(map(_title, possible))}", _CONSENT, diff=diff)
+        reason = f"this would {', and '.join(map(_title, possible))}"
+        if follows := [clause for correction in possible for clause in correction.follows]:
+            reason += f". Then {'; '.join(follows)}"
+        raise Refuse(reason, _CONSENT, diff=diff)
     due = [correction for correction in possible if correction.component == component]
     args: CorrectArgs = {"changes": [_change(node, cluster, correction) for correction in due], "unheld": unheld}
     return Planned(", and ".join(map(_title, due)), args, _CONSENT, phase=component)
@@ -75,9 +86,9 @@ StepKind[CorrectArgs](
     undo=Undoing("if_named", "the node would fail at the earlier value again"),
     doc="""Give a setting at which an error points the value that the node shows to be right.
 
-That is the kubelet's resolver file or runtime endpoint; containerd's sandbox image, CNI directories or snapshotter; or
-the path of a program. Or it is the earlier value in a recently changed C(/etc/hosts), C(/etc/resolv.conf) or
-C(hosts.toml). Needs the consent C(config.correct), which shows the lines that change.
+That is the kubelet's resolver file, runtime endpoint or C(--node-ip); containerd's sandbox image, CNI directories or
+snapshotter; or the path of a program. Or it is the earlier value in a recently changed C(/etc/hosts),
+C(/etc/resolv.conf) or C(hosts.toml). Needs the consent C(config.correct), which shows the lines that change.
 
 The files are saved on the node, and the kubelet or the runtime is restarted. Failing pods of an add-on get a new
 sandbox. Unless the failure then ends within two minutes, the files are restored.

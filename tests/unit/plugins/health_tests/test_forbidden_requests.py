@@ -79,7 +79,9 @@ class Site:
             if host == "w1":
                 self.after_question()
             return f"{said}@done\n"
-        lists = "".join(map(self.listed, args["paths"])) if args["do"] == "lists" else ""
+        if args["do"] == "logs":
+            return "".join(f"log {path} 200\n" for path in args["paths"]) + "@done\n"
+        lists = "".join(map(self.listed, args["paths"]))
         return f"@value conf /admin.conf\n{lists}@done\n"
 
 

@@ -89,6 +89,8 @@ class Site:
             self.tried += [(host, hosts[line.split()[0]]) for line in args["ports"]]
             lines = [f"port {line} {self.closed.get(hosts[line.split()[0]], 'answered')}" for line in args["ports"]]
             return "\n".join((*lines, "@done\n"))
+        if args["do"] == "logs":
+            return "".join(f"log {path} 200\n" for path in args["paths"]) + "@done\n"
         lines = [line for path in args["paths"] for line in (*map(json.dumps, self.rows(path)), "@code=200")]
         settings = {"cells": ["kube-proxy", 2], "namespace": "kube-system", "nodePortAddresses": self.networks}
         also = self.service if args["also"] == offered.PATHS else settings

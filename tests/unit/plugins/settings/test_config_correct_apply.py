@@ -9,6 +9,7 @@ import pytest
 from builders.pods import with_pods
 from builders.work import Work, planned
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.health_tests import Proof
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.history import ConfigFile
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import trial
@@ -39,7 +40,7 @@ def node(monkeypatch):
 
 def applied(work, **about):
     file = ConfigFile("/config.yaml", "yaml", sha256=hashlib.sha256(OLD.encode()).hexdigest(), text=OLD)
-    change = {**single_change("set a", {file: NEW}, {"component": "kubelet"}), **about}
+    change = {**single_change("set a", {file: NEW}, {"component": "kubelet"}), "health_test": "", **about}
     return list(config_correct_apply.apply(work, planned("config_correct", {"changes": [change]}, "w1")))
 
 
@@ -64,3 +65,24 @@ def test_nothing_is_changed_for_an_error_that_is_over(node):
     with pytest.raises(StepRefused, match="nothing fails"):
         applied(node, symptoms=["kubelet.pods_stuck"], addon="", pods=[])
     assert node.asked == []
+
+
+@pytest.mark.parametrize(
+    ("after", "text"),
+    [
+        ({"logs@w1": "works", "logs@w2": "fails", "dns@w1": "works"}, NEW),
+        ({"logs@w1": "fails", "logs@w2": "works", "dns@w1": "works"}, OLD),
+        ({"logs@w1": "not_tested", "logs@w2": "works", "dns@w1": "works"}, OLD),
+        ({"logs@w1": "works", "logs@w2": "fails", "dns@w1": "fails"}, OLD),
+    ],
+    ids=["served", "only another node is cured", "untested", "it breaks DNS"],
+)
+def test_the_change_stays_only_if_this_node_is_seen_to_serve_logs(node, monkeypatch, after, text):
+    def proofs():
+        states = after if node.text == NEW else {"logs@w1": "fails", "logs@w2": "fails", "dns@w1": "works"}
+        return tuple(Proof(*key.split("@"), state, "") for key, state in states.items())
+
+    node.proofs_now = node.proofs_known = proofs
+    monkeypatch.setattr(trial, "try_further_correction", lambda work, trials: trial.StepResult())
+    applied(node, symptoms=["node.logs_unavailable"], addon="", pods=[], health_test="logs")
+    assert node.text == text
