@@ -9,9 +9,9 @@ module: config_correct
 short_description: Give a setting at which an error points the value that the node shows to be right
 version_added: 2.1.0
 description:
-  - That is the kubelet's resolver file or runtime endpoint; containerd's sandbox image, CNI directories or snapshotter;
-    or the path of a program. Or it is the earlier value in a recently changed C(/etc/hosts), C(/etc/resolv.conf) or
-    C(hosts.toml). Needs the consent C(config.correct), which shows the lines that change.
+  - That is the kubelet's resolver file, runtime endpoint or C(--node-ip); containerd's sandbox image, CNI directories
+    or snapshotter; or the path of a program. Or it is the earlier value in a recently changed C(/etc/hosts),
+    C(/etc/resolv.conf) or C(hosts.toml). Needs the consent C(config.correct), which shows the lines that change.
   - The files are saved on the node, and the kubelet or the runtime is restarted. Failing pods of an add-on get a new
     sandbox. Unless the failure then ends within two minutes, the files are restored.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the node would fail at the earlier

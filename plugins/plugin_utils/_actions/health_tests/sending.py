@@ -282,7 +282,7 @@ class _Round:
 
     def _request_logs(self, pods: Mapping[str, RunningPod], places: Mapping[str, Place]) -> dict[str, LogResult]:
         """Request the log of each host's pod."""
-        results = {}
+        results: dict[str, LogResult] = {}
         askers = {host: self._log_asker(host, places[host]) for host in pods}
         for name, hosts in grouped((asker.name, host) for host, asker in askers.items()).items():
             answer = self._read("logs", [log_path(pods[host]) for host in hosts], at=self.cluster.node(name))

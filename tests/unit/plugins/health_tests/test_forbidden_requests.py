@@ -76,6 +76,9 @@ class Site:
     def script(self, name, args, host):
         if name == "further_requests":
             said = "".join(map(self.answer, args["requests"]))
+            numbers = (line.split()[0] for line in args["sized"])
+            answered = {line.split()[1] for line in said.splitlines() if line.endswith("answered")}
+            said += "".join(f"sized {number} 7 1500 1500 1500\n" for number in numbers if number in answered)
             if host == "w1":
                 self.after_question()
             return f"{said}@done\n"

@@ -1,0 +1,10 @@
+---
+minor_changes:
+  - >-
+    **A node that reports the wrong address is repaired.** If logs fail because other machines have the Node's address too, or because it belongs to a
+    NAT, VPN or bridge interface, ``host.setting_wrong`` names the address and its interface. With ``config.correct``, the kubelet gets ``--node-ip``;
+    the change only stays if the node then serves logs.
+bugfixes:
+  - >-
+    **A cluster was called healthy although** ``kubectl logs`` **failed** with an error such as 404. Any error for a pod that still runs now fails the
+    health test. A node for which a health test was due and has no result is listed as not proven.
