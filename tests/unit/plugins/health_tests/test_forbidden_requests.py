@@ -76,10 +76,15 @@ class Site:
     def script(self, name, args, host):
         if name == "further_requests":
             said = "".join(map(self.answer, args["requests"]))
+            numbers = (line.split()[0] for line in args["sized"])
+            answered = {line.split()[1] for line in said.splitlines() if line.endswith("answered")}
+            said += "".join(f"sized {number} 7 1500 1500 1500\n" for number in numbers if number in answered)
             if host == "w1":
                 self.after_question()
             return f"{said}@done\n"
-        lists = "".join(map(self.listed, args["paths"])) if args["do"] == "lists" else ""
+        if args["do"] == "logs":
+            return "".join(f"log {path} 200\n" for path in args["paths"]) + "@done\n"
+        lists = "".join(map(self.listed, args["paths"]))
         return f"@value conf /admin.conf\n{lists}@done\n"
 
 
