@@ -4,7 +4,7 @@
 # load    import the images in KR_ARG_FILE
 # replace replace the damaged KR_ARG_IMAGE with KR_ARG_FILE; stop the kubelet meanwhile, unless the manifest is held
 # pull    pull KR_ARG_IMAGE from its registry, unless it is there; a failure is only noted
-# trial   fail if a container of the pause image KR_ARG_IMAGE exits right after its start
+# test    fail if a container of the pause image KR_ARG_IMAGE exits right after its start
 # finish  note that all images that can be copied have been
 # drop    remove KR_ARG_FILE
 # system  report the images of the containers of kube-system, and the pause images
@@ -249,5 +249,5 @@ kr_finish() {
 
 kr_drop() { rm -f "$KR_ARG_FILE"; }
 
-case $KR_ARG_DO in load | replace | pull | trial) kr_need_whole_store "$KR_ARG_RUNTIME" ;; esac
-case $KR_ARG_DO in there) kr_said_there ;; trial) kr_test_image ;; *) "kr_$KR_ARG_DO" ;; esac
+case $KR_ARG_DO in load | replace | pull | test) kr_need_whole_store "$KR_ARG_RUNTIME" ;; esac
+case $KR_ARG_DO in there) kr_said_there ;; test) kr_test_image ;; *) "kr_$KR_ARG_DO" ;; esac

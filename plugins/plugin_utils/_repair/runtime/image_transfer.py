@@ -159,7 +159,7 @@ def _clear_interrupted_pulls(work: Work, step: Step[NeededArgs], images: list[st
 
 def try_pause_image(work: Work, step: Step[ImageArgs], image: str) -> Answer:
     """Test whether a container of this pause image runs on the node."""
-    return work.pipe(_SCRIPT, {**_store(step), "do": "trial", "image": image}, 240)
+    return work.pipe(_SCRIPT, {**_store(step), "do": "test", "image": image}, 240)
 
 
 def _store(step: Step[ImageArgs]) -> dict[str, Any]:

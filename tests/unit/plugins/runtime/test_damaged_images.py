@@ -98,7 +98,7 @@ def test_the_pause_image_must_keep_running(shell: list[str], tmp_path: Path, run
     machine = Machine(tmp_path, shell)
     machine.program("ctr", _CTR.format(root=tmp_path, running=running, code=0))
     machine.program("sleep", ":")
-    assert bool(machine.run("image.sh", do="trial", runtime="containerd", image="a:1").failure) == fails
+    assert bool(machine.run("image.sh", do="test", runtime="containerd", image="a:1").failure) == fails
     assert (tmp_path / "asked").read_text().endswith("containers rm kuberevive-pause\n")
 
 
@@ -110,7 +110,7 @@ def test_only_pause_images_that_do_not_run_are_replaced_as_far_as_a_peer_has_the
         is_whole = args.get("image") in ("r/pause:2", *replaced)
         replies = {
             "pause": "@value images r/pause:1 r/pause:2 r/pause:3",
-            "trial": "@value runs yes" if is_whole else "@failed it exits",
+            "test": "@value runs yes" if is_whole else "@failed it exits",
             "there": "@value there yes\n@value id sha256:a",
             "pack": "" if args.get("image") == "r/pause:1" else "@value file /f",
             "seen": "@value sha256 ab\n@value meta 9 600 root:root x86_64",
