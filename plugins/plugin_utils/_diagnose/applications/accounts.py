@@ -90,6 +90,8 @@ def account_of(pod: str, cluster: Cluster) -> Account | None:
 
 def holding_finalizers(pod: Pod, cluster: Cluster) -> tuple[str, ...]:
     """Return the finalizers of a deleted pod that has long ended, so that nothing else keeps it."""
+    if pod.awaits_kubelet:
+        return ()
     has_ended = pod.phase in ("Failed", "Succeeded") or not any(container.running_since for container in pod.containers)
     is_overdue = pod.deleted + _CLEAN_UP < cluster.now.timestamp()
     return pod.finalizers if has_ended and is_overdue and pod.node not in silent_nodes(cluster) else ()

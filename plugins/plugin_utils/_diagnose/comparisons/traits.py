@@ -84,7 +84,7 @@ def _of_objects(cluster: Cluster) -> Iterator[tuple[str, dict[str, str]]]:
         yield "Node", {name: "cordoned" if node.is_cordoned else "schedulable" for name, node in beats.nodes.items()}
     for host in list(members(cluster))[:1]:
         if (etcd := cluster.node(host).etcd) and etcd.members:
-            yield "etcd member", {member.name or member.id: "" for member in etcd.members}
+            yield "etcd member", {member.title: "" for member in etcd.members}
 
 
 def since(cluster: Cluster, host: str) -> list[Change] | None:

@@ -7,6 +7,7 @@ from functools import partial
 
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.etcd_content import NEARLY_FULL
+from ..._inspect.etcd.etcd_gateway import hex_id
 from ..._inspect.etcd.etcd_unseen import OtherData
 from ...model import Cluster, Node, facts_of
 from ..common.advice import FIND_ETCD_DATA, KEEP_ETCD_DATA, Advice
@@ -441,7 +442,7 @@ def member_stale_entry(node: Node, cluster: Cluster) -> Iterator[Verdict]:
         )
         if name := gone.get(entry.id):
             summary = f"the etcd member list still has {name}, which will not come back: {urls}"
-        evidence = (f"member {entry.id}, {'learner' if entry.learner else 'voter: it counts for the quorum'}",)
+        evidence = (f"member {hex_id(entry.id)}, {'learner' if entry.learner else 'voter: it counts for the quorum'}",)
         yield Found("warning", summary, evidence)
 
 
@@ -470,5 +471,5 @@ def learner_stuck(node: Node, cluster: Cluster) -> Verdict:
     if entry is None or not entry.learner:
         return Ok()
     state = "started" if entry.name else "never started"
-    evidence = (f"member {entry.id} ({state}) is a learner in the member list of {peer.name}",)
+    evidence = (f"member {hex_id(entry.id)} ({state}) is a learner in the member list of {peer.name}",)
     return Found("warning", f"the etcd member of {node.name} is still a learner and has no vote", evidence)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from ..._inspect.etcd.etcd_gateway import Member, Reply
+from ..._inspect.etcd.etcd_gateway import Member, Reply, hex_id
 from ..common.failure_rules import search
 
 __all__ = ["Change", "foreign", "gate", "heard", "initial_cluster", "next_change", "silent"]
@@ -34,7 +34,7 @@ def gate(members: Sequence[Member], lost_urls: Collection[str], healthy: Collect
         return f"without it, {len(remaining)} of {len(voters)} voters are healthy ({named}), needed: {needed}"
     others = [m for m in members if m.id not in lost and (m.learner or not m.name)]
     if others:
-        named = ", ".join(f"{m.name or '(no name)'} {m.id}" for m in others)
+        named = ", ".join(f"{m.name or '(no name)'} {hex_id(m.id)}" for m in others)
         return f"another etcd member is being added: {named}"
     if len(lost) > 1:
         return f"{len(lost)} entries of the etcd member list have its peer URL: {', '.join(sorted(lost))}"
@@ -54,10 +54,10 @@ def foreign(entry: Member | None, change: Change, judged: str, readd: str) -> st
     """Return why the entry may be another run's and must stay, or "". judged is its ID at the inspection."""
     if entry is None or not change.remove or entry.id in (judged, readd) or not (judged or entry.learner):
         return ""
-    was = f"was that of member {judged}" if judged else "was not in the list"
+    was = f"was that of member {hex_id(judged)}" if judged else "was not in the list"
     return (
-        f"another run may have added member {entry.id}: its peer URL {was} when the etcd members were inspected; "
-        "run again"
+        f"another run may have added member {hex_id(entry.id)}: its peer URL {was} "
+        "when the etcd members were inspected; run again"
     )
 
 

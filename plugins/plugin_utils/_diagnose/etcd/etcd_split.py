@@ -50,7 +50,7 @@ def differences(cluster: Cluster) -> Iterator[str]:
         if facts.status is None:
             continue
         parts = [f"revision {facts.status.revision}", *([] if facts.objects is None else [f"{facts.objects} objects"])]
-        parts.append(f"members {' '.join(m.name or m.id for m in facts.members) or 'unknown'}")
+        parts.append(f"members {' '.join(m.title for m in facts.members) or 'unknown'}")
         line = f"{names}: cluster {facts.status.cluster_id}, {', '.join(parts)}"
         own = _only_in(facts, [other for other in firsts.values() if other is not facts])
         yield f"{line}; only here: {briefly(own)}" if own else line

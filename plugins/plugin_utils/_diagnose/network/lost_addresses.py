@@ -253,7 +253,7 @@ def named_in(address: str, node: Node, cluster: Cluster) -> Iterator[str]:
         yield f"certificates that are valid for it: {', '.join(paths)}"
     lists = (m.etcd.members for m in cluster.etcd_hosts if m.etcd is not None and m.etcd.members)
     if entry := next((m for m in next(lists, ()) if _is_host_in(address, m.peer_urls)), None):
-        yield f"etcd's member list: {entry.name or entry.id}"
+        yield f"etcd's member list: {entry.title}"
     if names := clients_of(address, node, cluster):
         yield f"nodes that connect to it: {briefly(names)}"
 

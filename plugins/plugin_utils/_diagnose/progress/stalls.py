@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from ipaddress import ip_network
 from typing import NamedTuple
 
-from ..._inspect.addons.addon_facts import dig
+from ..._inspect.addons.addon_facts import AddonFacts, dig
 from ..._inspect.experiments.experiments import NO_ENDPOINT, Attempt
 from ...model import Cluster, Finding, Node
 from ..addons.faults import lacks_pod_range
@@ -33,7 +33,7 @@ NETWORK_POD = "the pod of the network plugin"
 _API, _MANAGER, _SCHEDULER = "kube-apiserver", "kube-controller-manager", "kube-scheduler"
 _SETTLED = 120  # seconds after which a kubelet or a server is no longer starting
 _RECONNECTED = 90  # seconds after the start of an API server by which its clients watch again
-_NODE_PREFIX = 24  # the default length of a node's IPv4 range
+_NODE_PREFIXES = {4: 24, 6: 64}  # the default length of a node's range, by IP version
 
 
 class Suspect(NamedTuple):
@@ -217,11 +217,18 @@ def _manager_of_ranges(finding: Finding, node: Node, cluster: Cluster) -> list[S
     if facts is None or beats is None or not facts.allocates_ranges or not lacks_pod_range(finding, cluster):
         return []
     try:
-        network = ip_network(facts.pod_network.partition(",")[0], strict=False)
+        ranges = min(_count_ranges(network, facts) for network in facts.pod_network.split(","))
     except ValueError:
         return []
-    is_exhausted = network.version == 4 and len(beats.names) > 2 ** (_NODE_PREFIX - network.prefixlen)
-    return [] if is_exhausted else _leader(_MANAGER, cluster)
+    return [] if len(beats.names) > ranges else _leader(_MANAGER, cluster)
+
+
+def _count_ranges(cidr: str, facts: AddonFacts) -> int:
+    """Return how many Nodes can get a range of this network. Raises ValueError if a flag of the manager is invalid."""
+    network = ip_network(cidr.strip(), strict=False)
+    given = facts.node_prefixes.get(f"ipv{network.version}") or facts.node_prefixes.get("")
+    bits = int(given or _NODE_PREFIXES[network.version]) - network.prefixlen
+    return 1 << bits if 0 <= bits <= network.max_prefixlen else 0
 
 
 def _candidate(finding: Finding, node: Node, cluster: Cluster) -> list[Suspect]:

@@ -54,6 +54,8 @@ class AddonFacts:
     objects: dict[str, tuple[ApiObject, ...]] = field(default_factory=dict)
     # The controller manager is known to have --allocate-node-cidrs=true.
     allocates_ranges: bool = field(default=False, metadata=OPTIONAL)
+    # The values of its flags --node-cidr-mask-size, by their endings: "ipv4", "ipv6", or "" for the plain flag.
+    node_prefixes: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
 
 
 def dig(value: Any, *keys: str) -> Any:
@@ -76,6 +78,7 @@ def parse(section: Section | str) -> AddonFacts:
         domain=section.value("domain"),
         pod_network=section.value("pod_network"),
         allocates_ranges=section.value("allocates_ranges") == "true",
+        node_prefixes={end: size for end in ("", "ipv4", "ipv6") if (size := section.value(f"node_prefix{end}"))},
         cni_files=tuple(map(section.file, section.all("cni_file"))),
         cni_used=section.bodies.get("used", ("", 0))[0],
         cni_pods=tuple(sorted({f"{spaces[file]}/{name}" for file, name in names.items() if file in spaces})),

@@ -2,13 +2,17 @@
 # Section addon_node: the last words of the pods KR_SET_PODS, and of all pods of the workloads KR_SET_WORKLOADS (both
 # NAMESPACE_NAME), and the CNI configuration of this node.
 kr_section_addon_node() {
-  local addon_pod
+  local addon_pod family
   kr_setting clusterDomain cluster-domain
   kr_val domain "$KR_PICK"
   kr_pick "$KCM_TEXT" cluster-cidr
   kr_val pod_network "$KR_PICK"
   kr_pick "$KCM_TEXT" allocate-node-cidrs
   kr_val allocates_ranges "$KR_PICK"
+  for family in '' ipv4 ipv6; do
+    kr_pick "$KCM_TEXT" "node-cidr-mask-size${family:+-$family}"
+    kr_val "node_prefix$family" "$KR_PICK"
+  done
   for addon_pod in ${KR_SET_PODS:-}; do kr_addon_logs "${addon_pod}_"; done
   for addon_pod in ${KR_SET_WORKLOADS:-}; do kr_addon_logs "$addon_pod-"; done
   kr_cni_files

@@ -135,6 +135,8 @@ class Pod:
     address: str = field(default="", metadata=OPTIONAL)
     # The names of its finalizers, if it is being deleted.
     finalizers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
+    # It is being deleted, and its kubelet has not confirmed its end, which sets the grace period to 0.
+    awaits_kubelet: bool = field(default=False, metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)

@@ -64,6 +64,7 @@ def pod_of(row: Row, whole: ApiObject) -> Pod:
         mounts=_mounts(spec, claims),
         address="" if spec.get("hostNetwork") else status.get("podIP", ""),
         finalizers=tuple(about.get("finalizers") or ()) if about.get("deletionTimestamp") else (),
+        awaits_kubelet=bool(about.get("deletionGracePeriodSeconds") and spec.get("nodeName")),
     )
 
 

@@ -276,10 +276,11 @@ kr_config_stamps() {
 }
 
 # kr_own_changes JOURNAL…: report TIME RUN KIND SUM of our last repairs, with the path that each wrote or moved.
-# SUM is the checksum that the run has left at that path, "missing", or "-" if that is unknown.
+# SUM is the checksum that the run has left at that path, "missing", or "-" if that is unknown. Only the files in
+# KR_SUMMED get one: the checksum of a file that holds little but a password would let a reader test guesses.
 kr_own_changes() {
   [ -f "$1" ] || return 0
-  awk -F '\t' 'FNR == 1 {
+  summed=${KR_SUMMED:-}$NL awk -F '\t' 'FNR == 1 {
     written = FILENAME; sub(/journal$/, "written", written); split("", sums)
     while ((getline row <written) > 0) if (split(row, cells) == 2) sums[cells[2]] = cells[1]
     close(written)
@@ -289,6 +290,7 @@ kr_own_changes() {
     path = ""
     if ($3 ~ /^put \//) path = substr($3, 5)
     sum = sums[path] ~ /^([0-9a-f]+|missing)$/ ? sums[path] : "-"
+    if (!index(ENVIRON["summed"], "\n" path "\n")) sum = "-"
     if ($3 ~ /^aside \//) { split($3, words, " "); path = words[2]; sum = "missing" }
     print "val\town_change\t" $1, run, $2, sum, path
   }' "$@" 2>/dev/null | sort -u | tail -n 300

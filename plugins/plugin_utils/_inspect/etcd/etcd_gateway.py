@@ -20,6 +20,7 @@ __all__ = [
     "count",
     "difference",
     "hash_of",
+    "hex_id",
     "members",
     "peer_members",
     "reply",
@@ -29,6 +30,11 @@ __all__ = [
 ]
 
 _ERROR = re.compile(r"(curl: \(\d+\)[^\r\n]*)\r?\n?")
+
+
+def hex_id(member_id: str) -> str:
+    """Return the decimal ID of a member as etcdctl prints and accepts it."""
+    return f"{int(member_id):x}" if member_id.isdecimal() else member_id
 
 
 @dataclass(frozen=True)
@@ -42,6 +48,11 @@ class Member:
     peer_urls: tuple[str, ...]
     client_urls: tuple[str, ...] = ()
     learner: bool = False
+
+    @property
+    def title(self) -> str:
+        """Return the name for messages, or the ID of a member that has none."""
+        return self.name or hex_id(self.id)
 
 
 @dataclass(frozen=True)

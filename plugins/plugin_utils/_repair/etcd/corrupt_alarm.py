@@ -47,7 +47,7 @@ def plan_disarm(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         url for n in cluster.etcd_hosts if n.etcd is not None and _is_stopped(n, cluster) for url in n.etcd.peer_urls
     }
     gone = gone_hosts(found.voters, cluster)
-    if unknown := [m.name or m.id for m in rest if not out & set(m.peer_urls) and m.id not in gone]:
+    if unknown := [m.title for m in rest if not out & set(m.peer_urls) and m.id not in gone]:
         raise Refuse(
             f"the etcd data of {', '.join(unknown)} could not be compared with that of {same}: "
             "make sure that it answers"

@@ -43,7 +43,7 @@ def apply(work: Work, step: Step[SpaceArgs]) -> Iterator[StepResult]:
         raise ScriptFailed(f"etcd could not be compacted: {compacted.why}")
     yield did(compacted.ok, f"compacted etcd up to revision {status.revision}")
     for member in sorted(etcd.members(), key=lambda m: m.id == status.leader):
-        name, url = member.name or member.id, list(member.client_urls[:1])
+        name, url = member.title, list(member.client_urls[:1])
         if why := wait(10, partial(_useless, etcd, url, step.args)):
             yield did(False, f"etcd member {name} was not defragmented, because {why}")
             continue

@@ -55,7 +55,7 @@ def _raise(etcd: EtcdClient, manifests: list[MemberManifest], quota: int, leader
         if place is None:
             raise ScriptFailed(
                 "the quota of etcd is full: raise --quota-backend-bytes manually, "
-                f"because {member.name or member.id} has no static pod manifest here"
+                f"because {member.title} has no static pod manifest here"
             )
         found.append((member.id, *place))
     if why := wait(30, partial(_silent, found)):

@@ -27,7 +27,7 @@ kr_holder_move_path() {
   kr_path_state "$KR_ARG_TARGET"
   [ "$KR_BLOCKER $KR_PATH_STATE" = "$KR_ARG_TARGET $KR_ARG_SEEN" ] || kr_holder_changed "$KR_ARG_TARGET"
   kr_as_seen "$KR_ARG_TARGET"
-  kr_move_away "$KR_ARG_TARGET"
+  kr_move_away "$KR_ARG_TARGET" leftovers
   kr_value earlier "$KR_MOVED_TO"
   kr_journal "leftover move_path $KR_ARG_TARGET $KR_MOVED_TO"
   kr_did "moved the leftover $KR_ARG_TARGET to $KR_MOVED_TO"
@@ -38,6 +38,14 @@ kr_holder_move_path_back() {
     if [ -e "$KR_ARG_EARLIER" ] || [ -L "$KR_ARG_EARLIER" ]; then
       kr_note "not undone: $KR_ARG_TARGET exists again, so the leftover stays at $KR_ARG_EARLIER"
     fi
+    return 0
+  fi
+  if [ -n "$KR_ARG_EARLIER" ] && [ ! -e "$KR_ARG_EARLIER" ] && [ ! -L "$KR_ARG_EARLIER" ]; then
+    kr_note "not undone: the leftover $KR_ARG_TARGET is gone"
+    return 0
+  fi
+  if [ ! -d "${KR_ARG_TARGET%/*}/" ]; then
+    kr_note "not undone: the directory of $KR_ARG_TARGET is gone, so the leftover stays at $KR_ARG_EARLIER"
     return 0
   fi
   [ -n "$KR_ARG_EARLIER" ] && mv "$KR_ARG_EARLIER" "$KR_ARG_TARGET" || kr_fail "$KR_ARG_TARGET could not be put back"

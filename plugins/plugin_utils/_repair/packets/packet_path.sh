@@ -186,9 +186,11 @@ kr_kernel_make() {
   kr_did "$KR_KERNEL_CHANGE"
 }
 
-# kr_is_gone COMMAND: succeed if the command has failed because what it should remove is gone already.
+# kr_is_gone COMMAND: succeed if the command has failed because what it should remove is gone already, or the
+# interface that should get its address back.
 kr_is_gone() {
   [ "$KR_KERNEL_STATUS" -ne 9 ] || return 1
+  case $1:$KR_KERNEL_OUTPUT in ip*"${KR_GAP}addr${KR_GAP}replace$KR_GAP"*'Cannot find device'*) return 0 ;; esac
   case $1 in move-back* | nft-delete* | *"$KR_GAP-D$KR_GAP"* | ip*"${KR_GAP}del$KR_GAP"*) ;; *) return 1 ;; esac
   printf '%s\n' "$KR_KERNEL_OUTPUT" |
     grep -qE -e 'Bad rule|No chain|does not exist|: No such (file|process)|Cannot find device' \

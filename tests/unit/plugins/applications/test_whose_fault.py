@@ -336,6 +336,19 @@ def test_the_finalizer_that_keeps_an_ended_pod_is_named_and_its_node_is_not_blam
         assert said == ([("workload.deletion_held", "warning", summary)] if is_held else [])
 
 
+@pytest.mark.parametrize(
+    ("grace", "node", "is_held"),
+    [(30, "w1", False), (0, "w1", True), (30, "", True)],
+    ids=["its kubelet is not done", "its kubelet is done", "it has no kubelet"],
+)
+def test_a_finalizer_is_not_blamed_because_no_container_runs(grace, node, is_held):
+    deleted = f"{datetime.fromtimestamp(NOW - 600, timezone.utc):%FT%TZ}"
+    about = {"deletionTimestamp": deleted, "deletionGracePeriodSeconds": grace, "finalizers": ["example.org/backup"]}
+    pod = {"unready": 600, "about": about, "status": "Terminating", "phase": "Pending", "node": node}
+    cluster = Site().workload("StatefulSet", "shop/db", {**pod, "container": {"state": {"waiting": {}}}}).read()
+    assert ("workload.deletion_held" in [finding.code for finding in findings(cluster)]) == is_held
+
+
 def test_the_advice_for_a_missing_image_names_the_node():
     cluster = rebooted().workload("Deployment", "shop/web", RAN_UNTIL_THE_BOOT["its image is gone"]).read()
     assert advice_for(findings(cluster)[0], cluster).text.startswith("let w1 pull the image")

@@ -24,13 +24,19 @@ JOURNAL = """\
 EDITED = "/etc/containerd/config.toml"
 
 
-def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tmp_path):
+@pytest.mark.parametrize(
+    ("compared", "checksum"),
+    [("/etc/my files/config.toml", "b" * 64), (EDITED, "")],
+    ids=["compared", "maybe a secret"],
+)
+def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tmp_path, compared, checksum):
     (tmp_path / "R1").mkdir()
     (tmp_path / "R1" / "journal").write_text(JOURNAL)
     (tmp_path / "R1" / "written").write_text("".join(f"{x * 64}\t/etc/my files/config.toml\n" for x in "ab"))
-    read = history.parse(probe_section(shell, f"{follow_up_script(tmp_path)}kr_own_changes {tmp_path}/*/journal"))
+    script = f"{follow_up_script(tmp_path)}KR_SUMMED=$NL'{compared}'; kr_own_changes {tmp_path}/*/journal"
+    read = history.parse(probe_section(shell, script))
     assert read.own_changes == (
-        history.OwnChange(NOON, "R1", "config_revert", "/etc/my files/config.toml", "b" * 64),
+        history.OwnChange(NOON, "R1", "config_revert", "/etc/my files/config.toml", checksum),
         history.OwnChange(NOON + 1, "R1", "config_revert", "/etc/old.conf", "missing"),
     )
 

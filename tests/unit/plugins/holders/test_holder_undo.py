@@ -91,6 +91,33 @@ def test_what_the_component_has_made_at_that_path_stays(home):
     assert path.read_text() == "in use"
 
 
+def test_a_leftover_that_is_gone_does_not_fail_the_rollback(home):
+    (path := home / "a.sock").mkdir()
+    remove(home, "move_path", path, "empty_directory")
+    rollback(home)
+    path.rmdir()
+    assert f"not undone: the leftover {path} is gone" in rollback(home)
+
+
+def test_a_directory_that_a_boot_has_removed_does_not_fail_the_rollback(home):
+    (path := home / "runtime/a.sock").mkdir(parents=True)
+    remove(home, "move_path", path, "empty_directory")
+    path.parent.rmdir()
+    assert f"not undone: the directory of {path} is gone" in rollback(home)
+
+
+@pytest.mark.parametrize("named", [["named_file"], ["all"]])
+def test_a_leftover_is_no_saved_copy_of_the_file_that_took_its_place(home, monkeypatch, named):
+    monkeypatch.setattr(run_undo, "need_gate", lambda *args: None)
+    tool(home / "bin", "systemctl", ":")
+    (path := home / "a.conf").mkdir()
+    remove(home, "move_path", path, "empty_directory")
+    args = {"path": path, "content": "eA==", "mode": "644", "owner": "root:root", "origin": "m1"}
+    assert Run(home, "run1", "named_file").pipe("file_put.sh", args).changed
+    rollback(home, named)
+    assert (path.is_file(), path.is_dir()) == (False, named == ["all"])
+
+
 @pytest.mark.parametrize("status", [0, 1], ids=["starts", "its port is taken"])
 def test_a_unit_is_enabled_and_started(home, status):
     answers = f"is-active*) echo active ;; show*) echo A=enabled ;; start*) exit {status} ;;"
@@ -117,6 +144,13 @@ def test_the_address_of_a_bridge_is_put_back(home, in_network):
     assert addresses(in_network) == []
     rollback(home, shell=[*in_network, "sh"])
     assert addresses(in_network) == [OLD]
+
+
+@pytest.mark.needs("ip", "unshare", "nsenter")
+def test_a_bridge_that_is_gone_needs_no_address(home, in_network):
+    remove(home, "remove_addresses", "cni0", OLD, [*in_network, "sh"])
+    subprocess.check_call([*in_network, "ip", "link", "del", "cni0"])
+    assert rollback(home, shell=[*in_network, "sh"]) == ""
 
 
 def test_an_ended_process_is_named():

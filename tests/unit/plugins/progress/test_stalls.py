@@ -309,14 +309,32 @@ def without_range(said='failed to acquire lease: node "w1" pod cidr not assigned
 
 def test_the_manager_is_restarted_if_a_node_gets_no_range():
     assert restarted(without_range()) == ["kube-controller-manager on m2"]
+    small = without_range(pod_network="10.244.0.0/24", node_prefixes={"": "27"})
+    assert restarted(small) == ["kube-controller-manager on m2"]
     for cluster, is_cured in ((without_range(), False), (settled(), True)):
         assert STALLS["pod_range"].passes(cluster.node("w1"), cluster) is is_cured
 
 
 @pytest.mark.parametrize(
     "site",
-    [{"allocates_ranges": False}, {"pod_network": "10.244.0.0/23"}, {"said": "Unable to find default route"}],
-    ids=["it allocates none", "none is left", "another error"],
+    [
+        {"allocates_ranges": False},
+        {"pod_network": "10.244.0.0/23"},
+        {"pod_network": "fd00:10::/64"},
+        {"pod_network": "10.244.0.0/16,fd00:10::/63"},
+        {"node_prefixes": {"ipv4": "17"}},
+        {"node_prefixes": {"": "16"}},
+        {"said": "Unable to find default route"},
+    ],
+    ids=[
+        "it allocates none",
+        "none is left",
+        "IPv6",
+        "the second family",
+        "large ranges",
+        "one range",
+        "another error",
+    ],
 )
 def test_a_manager_that_has_no_range_to_give_is_left_alone(site):
     assert "addon.network_broken" in [finding.code for finding in diagnosed(without_range(**site)).findings]

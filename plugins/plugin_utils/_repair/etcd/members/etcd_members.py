@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from ...._diagnose.etcd import etcd_replacement as decide
 from ...._diagnose.views.etcd_membership import entry_of, namesake
 from ...._inspect.etcd import etcd_gateway as gateway
+from ...._inspect.etcd.etcd_gateway import hex_id
 from ...._inspect.text.versions import numbers_of
 from ...._transport.waiting import scaled, wait
 from ...clients.etcd_args import MemberArgs
@@ -154,8 +155,8 @@ class EtcdMembers(EtcdClient):
         # removed.
         answer = self.ask_peer("/v3/cluster/member/remove", json.dumps({"ID": member}), 20)
         if any(m.id == member for m in self.members()):
-            raise StepRefused("remove", f"etcd member {member} could not be removed: {answer.why}")
-        return f"removed the lost etcd member {member}"
+            raise StepRefused("remove", f"etcd member {hex_id(member)} could not be removed: {answer.why}")
+        return f"removed the lost etcd member {hex_id(member)}"
 
     def _add(self) -> str:
         body = json.dumps({"peerURLs": list(self.args["peer_urls"]), "isLearner": True})
@@ -218,7 +219,7 @@ class EtcdMembers(EtcdClient):
         progress = EtcdProgress(self.work, self.work.host, str(self.args.get("data_dir") or ""), self.db_size())
         if why := wait(120, lambda: self._try_promote(member), progress):
             stalled = f"is not in sync with the leader, and has made no progress for {scaled(120)} s"
-            return StepResult(failed=f"the new etcd member {member} {stalled}: {why}{progress.restarts}")
+            return StepResult(failed=f"the new etcd member {hex_id(member)} {stalled}: {why}{progress.restarts}")
         return did(True, f"promoted etcd member {self.args['name']} to a voting member")
 
     def _try_promote(self, member: str) -> str:
@@ -254,7 +255,7 @@ class EtcdMembers(EtcdClient):
     def _differs(self) -> str:
         """Return why the members are not proven to have the same data, or ""."""
         listed = self.members()
-        waiting = [m.name or m.id for m in listed if m.learner or not m.client_urls]
+        waiting = [m.title for m in listed if m.learner or not m.client_urls]
         if waiting:
             return f"not a voting member yet: {', '.join(waiting)}"
         urls = [m.client_urls[0] for m in listed]
@@ -313,7 +314,8 @@ class EtcdMembers(EtcdClient):
             urls = [*entry.client_urls, *entry.peer_urls]
             if self.answering(urls):
                 raise StepRefused(
-                    "alive", f"etcd member {entry.id} is not removed, because a process answers at {', '.join(urls)}"
+                    "alive",
+                    f"etcd member {hex_id(entry.id)} is not removed, because a process answers at {', '.join(urls)}",
                 )
             yield snapshot(self.work, self.args)
             with self.list_locked():

@@ -12,7 +12,7 @@ from ....model import Cluster, Finding, Node, facts_of
 from ...clients.etcd_args import MemberArgs, member_args
 from ...guards.lists import need_lists
 from ...registry import Case, Option, Planned, Refuse, StepKind, Undoing
-from .wanted_members import MEMBERS, hex_id, wanted_entries, why_no_removal
+from .wanted_members import MEMBERS, wanted_entries, why_no_removal
 
 __all__: list[str] = []
 
@@ -38,7 +38,7 @@ def _plan_stale(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> 
         )
     urls = [url for m in entries for url in (*m.client_urls, *m.peer_urls)]
     args: MemberArgs = {**member_args(node, node), "ids": [m.id for m in entries]}
-    title = f"remove {', '.join(m.name or hex_id(m) for m in entries)} from the etcd member list"
+    title = f"remove {', '.join(m.title for m in entries)} from the etcd member list"
     return Planned(title, args, gone_consents(cluster) if gone else "", sh={"urls": urls}, covers=args["ids"])
 
 

@@ -9,11 +9,11 @@ from ...._diagnose.etcd.etcd_stale_members import gone_hosts, stale_entries
 from ...._diagnose.views.etcd_access import no_reference
 from ...._diagnose.views.etcd_membership import entry_of, reference
 from ...._diagnose.views.etcd_servers import hosts_of
-from ...._inspect.etcd.etcd_gateway import Member
+from ...._inspect.etcd.etcd_gateway import Member, hex_id
 from ....model import Cluster, Node
 from ...registry import Refuse
 
-__all__ = ["MEMBERS", "hex_id", "wanted_entries", "why_no_removal"]
+__all__ = ["MEMBERS", "wanted_entries", "why_no_removal"]
 
 MEMBERS = "kuberevive_etcd_remove_members"
 _WHERE = f"members ({MEMBERS})"
@@ -79,7 +79,7 @@ def _member(word: str, listed: tuple[Member, ...], cluster: Cluster) -> Member |
     """Return the member with this name, ID, address or inventory host, or None if the list has none."""
     lower = word.lower()
     digits = lower.removeprefix("0x").lstrip("0")
-    found = {member for member in listed if lower in (member.name.lower(), member.id) or digits == hex_id(member)}
+    found = {member for member in listed if lower in (member.name.lower(), member.id) or digits == hex_id(member.id)}
     found |= {member for member in listed if lower in {*member.peer_urls, *hosts_of(member.peer_urls)}}
     host = next((node for node in cluster.etcd_hosts if node.name.lower() == lower), None)
     if host is not None:
@@ -92,7 +92,7 @@ def _member(word: str, listed: tuple[Member, ...], cluster: Cluster) -> Member |
     if host is not None and not host.reachable and not is_gone(host, cluster):
         raise Refuse(f"{_WHERE} names {host.name}, which is unreachable: allow {gone_consent(host.name)} if it is lost")
     for member in listed:
-        if len(digits) >= _SHORTEST_PART and hex_id(member).startswith(digits):
+        if len(digits) >= _SHORTEST_PART and hex_id(member.id).startswith(digits):
             raise Refuse(f"{_WHERE} has {word!r}, which is only a part of the ID of {_described(member)}: write it all")
     return None
 
@@ -103,10 +103,5 @@ def _of_host(host: Node, listed: tuple[Member, ...], cluster: Cluster) -> set[Me
     return {member for member in listed if member == own or gone.get(member.id) == host.name}
 
 
-def hex_id(member: Member) -> str:
-    """Return the ID as etcdctl prints it."""
-    return f"{int(member.id):x}"
-
-
 def _described(member: Member) -> str:
-    return f"{member.name or 'a member without a name'} ({hex_id(member)})"
+    return f"{member.name or 'a member without a name'} ({hex_id(member.id)})"
