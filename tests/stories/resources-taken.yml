@@ -21,6 +21,6 @@ also:
   kubelet_backoff_reset: [m1]
 prove:
   - {at: m1, sh: "! systemctl is-enabled handbook.service && ! pgrep -f '^/root/kube-scheduler'"}
-  - {at: w1, sh: "[ -S /run/containerd/containerd.sock ] && ls -d /var/lib/kuberevive/*/leftovers/run/containerd/containerd.sock/"}
+  - {at: w1, sh: "[ -S /run/containerd/containerd.sock ] && ls -d /var/lib/kuberevive/*/files/run/containerd/containerd.sock.leftover/"}
 # No undo brings these findings back: the components now have their ports and their socket.
 undo: false

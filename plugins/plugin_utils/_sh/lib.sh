@@ -335,13 +335,13 @@ kr_carry() {
   rm -rf "$1"
 }
 
-# kr_move_away PATH [FOLDER]: move a file or directory into the run directory; set KR_MOVED_TO to the new path.
-# An undo takes what is in the default folder, files, for the earlier version of PATH.
+# kr_move_away PATH [SUFFIX]: move a file or directory into the run directory; set KR_MOVED_TO to the new path.
+# Without a suffix to its name, an undo takes it for the earlier version of PATH.
 kr_move_away() {
   local run_dir
   run_dir=$(kr_backup_dir) ||
     kr_refuse no_room "there is no place on this node to move $1 to: free some space first"
-  KR_MOVED_TO=$run_dir/${2:-files}$1
+  KR_MOVED_TO=$run_dir/files$1${2:-}
   [ -e "$KR_MOVED_TO" ] && KR_MOVED_TO=$KR_MOVED_TO.$(date +%s)
   mkdir -p "${KR_MOVED_TO%/*}" || kr_fail "could not create ${KR_MOVED_TO%/*}"
   if [ -L "$1" ] || kr_one_disk "$1" "${KR_MOVED_TO%/*}"; then mv "$1" "$KR_MOVED_TO"

@@ -27,7 +27,7 @@ kr_holder_move_path() {
   kr_path_state "$KR_ARG_TARGET"
   [ "$KR_BLOCKER $KR_PATH_STATE" = "$KR_ARG_TARGET $KR_ARG_SEEN" ] || kr_holder_changed "$KR_ARG_TARGET"
   kr_as_seen "$KR_ARG_TARGET"
-  kr_move_away "$KR_ARG_TARGET" leftovers
+  kr_move_away "$KR_ARG_TARGET" .leftover
   kr_value earlier "$KR_MOVED_TO"
   kr_journal "leftover move_path $KR_ARG_TARGET $KR_MOVED_TO"
   kr_did "moved the leftover $KR_ARG_TARGET to $KR_MOVED_TO"

@@ -27,7 +27,7 @@ EDITED = "/etc/containerd/config.toml"
 @pytest.mark.parametrize(
     ("compared", "checksum"),
     [("/etc/my files/config.toml", "b" * 64), (EDITED, "")],
-    ids=["compared", "maybe a secret"],
+    ids=["compared", "a secret"],
 )
 def test_the_journal_of_a_run_tells_which_change_of_a_file_was_its_own(shell, tmp_path, compared, checksum):
     (tmp_path / "R1").mkdir()

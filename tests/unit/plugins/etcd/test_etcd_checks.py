@@ -388,6 +388,14 @@ def test_an_entry_nobody_stands_behind_is_removed_only_with_consent() -> None:
     assert steps[0].args["ids"] == ["9"]
 
 
+def test_the_finding_and_the_plan_name_an_entry_as_etcdctl_does() -> None:
+    listed = (*members(), Member(str(0x8E9E05C52164694D), "", ("https://10.77.0.99:2380",)))
+    masters = [facts(i, members=listed) for i in (1, 2, 3)]
+    findings, steps, _ = decide(cluster(*masters, allow=("etcd.member_stale_entry",)))
+    assert findings[0].evidence[0].startswith("member 8e9e05c52164694d,")
+    assert steps[0].title == "remove 8e9e05c52164694d from the etcd member list"
+
+
 def test_no_entry_is_called_stale_while_a_master_was_not_seen() -> None:
     listed = (*members(), Member("9", "old", ("https://10.77.0.99:2380",)))
     gone = Node("m3", ("masters",), NOW, reachable=False, why="down")

@@ -330,7 +330,7 @@ def test_the_manager_is_restarted_if_a_node_gets_no_range():
         "it allocates none",
         "none is left",
         "IPv6",
-        "the second family",
+        "dual stack",
         "large ranges",
         "one range",
         "another error",

@@ -215,7 +215,7 @@ def test_of_two_runs_on_different_hosts_the_second_finds_the_gate_closed() -> No
     args = {**ARGS, "peer_endpoint": "https://m3:2379"}
     list(peer(etcd, args).readd())
     second = {**args, "name": "m2", "peer_urls": ["https://m2:2380"], "client_urls": ["https://m2:2379"], "entry": "2"}
-    with pytest.raises(StepRefused, match=r"another etcd member is being added: \(no name\) 99"):
+    with pytest.raises(StepRefused, match=r"another etcd member is being added: \(no name\) 63"):
         list(peer(etcd, second).readd())
     assert [m.id for m in etcd.listed] == ["2", "3", "4", "5", "99"]
 
