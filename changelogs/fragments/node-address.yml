@@ -6,5 +6,5 @@ minor_changes:
     the change only stays if the node then serves logs.
 bugfixes:
   - >-
-    **A cluster was called healthy although** ``kubectl logs`` **failed** with an error such as 404. Any error for a pod that still runs now fails the
-    health test. A node for which a health test was due and has no result is listed as not proven.
+    **A cluster was called healthy although** ``kubectl logs`` **failed** with an error such as 404. Such an error now fails the
+    health test, unless the node serves the log of another pod. A node for which a health test was due and has no result is listed as not proven.

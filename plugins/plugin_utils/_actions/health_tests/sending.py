@@ -44,7 +44,7 @@ _ASKS = "further_requests.sh"
 _DNS_PODS = 4  # pods of DNS whose forwarders are asked
 SAMPLE = 20  # nodes that ask, besides those with a finding or a canary
 _LIMIT = 60  # seconds
-_LOG_PODS = 2  # pods of a node whose logs are tried, if the first has ended
+_LOG_PODS = 2  # pods of a node whose logs are tried
 BEGUN = "asking"  # the note of when the newest round began, and with which canaries
 _NOT_ENTERED = "the network namespace of no pod could be entered"
 _LOGS = ""  # among the hosts, this name stands for the job that reads the logs
@@ -127,7 +127,8 @@ class _Round:
 
     def __init__(self, work: Work, store: RunStore, cluster: Cluster, master: Node, nodes: Mapping[str, str]) -> None:
         self.work, self.store, self.cluster, self.master, self.nodes = work, store, cluster, master, nodes
-        self.confs: Sequence[str] = master.layout.admin_confs
+        # The kubeconfig that each API server has accepted.
+        self.confs: dict[str, str] = {}
         self.has_asked = False
         self.offered = Offered()
 
@@ -233,7 +234,7 @@ class _Round:
 
     def _read(self, do: str, paths: list[str], also: Sequence[str] = (), at: Node | None = None) -> Answer:
         master = at or self.master
-        confs = self.confs if master.name == self.master.name else master.layout.admin_confs
+        confs = [self.confs[master.name]] if master.name in self.confs else master.layout.admin_confs
         args = {**asking_args(master), "do": do, "confs": confs, "paths": paths, "also": also}
         return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, master.name))
 
@@ -245,7 +246,7 @@ class _Round:
         self.has_asked = "conf" in answer.values or not answer.done
         if "conf" not in answer.values:
             return Listing(Services(unread=f"{self.master.name} did not list the pods: {answer.why}"))
-        self.confs = [answer.values["conf"]]
+        self.confs[self.master.name] = answer.values["conf"]
         canaries = {host: each.name for host, each in self.cluster.pod_canaries.items()}
         try:
             return listing.parse("\n".join(answer.rest), {host: canaries.get(host, "") for host in self.nodes})
@@ -265,18 +266,21 @@ class _Round:
         )
 
     def _logs(self, places: Mapping[str, Place]) -> dict[str, LogResult]:
-        """Request a log of each host. If the request fails for a pod that has ended since, try another pod."""
+        """Request a log of each host. After an error that may only concern the pod, try another pod."""
         results = dict.fromkeys(places, LogResult(untested=NO_POD))
         tried: list[RunningPod] = []
         for __ in range(_LOG_PODS):
             pods = {host: pod for host, place in places.items() if (pod := log_pod(place, tried))}
-            results |= self._request_logs(pods, places)
-            failed = [host for host in pods if results[host].has_failed]
-            if not failed:
-                break
-            later = self._list(with_policies=False).places
-            places = {host: later[host] for host in failed if host in later and not still_runs(pods[host], later[host])}
-            results |= dict.fromkeys(places, LogResult(untested=HAS_ENDED))
+            answers = self._request_logs(pods, places)
+            failed = [host for host, answer in answers.items() if answer.has_failed]
+            later = self._list(with_policies=False).places if failed else {}
+            for host in failed:
+                if host in later and not still_runs(pods[host], later[host]):
+                    answers[host] = LogResult(untested=HAS_ENDED, may_be_of_pod=True)
+            for host, answer in answers.items():
+                if answer.log == "ok" or not results[host].has_failed:
+                    results[host] = answer
+            places = {host: later.get(host, places[host]) for host in answers if answers[host].may_be_of_pod}
             tried += pods.values()
         return results
 
@@ -297,4 +301,12 @@ class _Round:
         if host != self.master.name or api is None or place.address in ("", api.address):
             return self.master
         others = (n for n in self.cluster.masters if n.name != host and n.controllers and n.controllers.api_answers)
-        return next(others, self.master)
+        return next(filter(self._logs_in, others), self.master)
+
+    def _logs_in(self, peer: Node) -> bool:
+        """Find the one kubeconfig with which the peer can request logs. Return False if it has none."""
+        answer = self._read("lists", listing.paths((), with_policies=False), at=peer)
+        if "conf" not in answer.values or "@code=200" not in answer.rest:
+            return False
+        self.confs[peer.name] = answer.values["conf"]
+        return True

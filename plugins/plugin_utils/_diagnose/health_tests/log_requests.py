@@ -15,6 +15,8 @@ HAS_ENDED = "each pod ended while its log was requested"
 NO_ANSWER = "the request for a log has no result"
 # The API server words a kubelet's rejection differently: "the server has asked for the client to provide credentials".
 _DENIED = re.compile(r"401 Unauthorized$|403 .*resource pods/log")
+# The node's kubelet knows the pod, whose container does not run at this moment.
+_NOT_RUNNING = re.compile(r"400 container .* in pod .* is (?:waiting to start|terminated|not available)")
 # The API server has not taken the request, so no kubelet was asked.
 _NOT_TAKEN = re.compile(r"429 |000 curl: \((?:6|7|35|58|60|77)\)|000 curl: \(28\) (?!Operation)")
 
@@ -26,6 +28,8 @@ class LogResult(NamedTuple):
     log: str = ""
     # Why nothing was tested.
     untested: str = ""
+    # Whether the log of another pod may be served.
+    may_be_of_pod: bool = False
 
     @property
     def has_failed(self) -> bool:
@@ -49,7 +53,7 @@ def log_path(pod: RunningPod) -> str:
 
 
 def log_results(lines: Iterable[str]) -> dict[str, LogResult]:
-    """Parse the output of pod_reads.sh, by API path. Every error is a failure, unless it is about our own request."""
+    """Parse the output of pod_reads.sh, by API path. Each error that may concern the node is a failure."""
     rows = (line.split(" ", 3) for line in lines)
     return {row[1]: _result(row[2], "".join(row[3:]).strip()) for row in rows if len(row) > 2 and row[0] == "log"}
 
@@ -62,4 +66,8 @@ def _result(code: str, message: str) -> LogResult:
         return LogResult(untested=f"the administrator's credential may not read logs: {error}")
     if _NOT_TAKEN.match(answer):
         return LogResult(untested=f"{NO_ANSWER}: {error}")
-    return LogResult(error)
+    if code == "405":
+        return LogResult(untested="the kubelet is set to serve no logs (enableDebuggingHandlers: false)")
+    if _NOT_RUNNING.match(answer):
+        return LogResult(untested=HAS_ENDED, may_be_of_pod=True)
+    return LogResult(error, may_be_of_pod=code in ("400", "404"))

@@ -16,12 +16,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 HEALTHY = captured("current", "healthy")
+NOT_STARTED = "400 container web in pod w1-a is waiting to start: ContainerCreating"
 
 
 class Site:
     """Two nodes. `logs` has the answers that are not 200, by pod; the pods in `ending` are gone after that request."""
 
-    def __init__(self, logs=None, ending=(), address=None, unanswered=()):
+    def __init__(self, logs=None, ending=(), address=None, unanswered=(), confs=None):
+        self.confs = {"m1": "/admin.conf", "m2": "/super-admin.conf"} if confs is None else confs
         self.pods = {"m1": ["m1-a"], "w1": ["w1-a", "w1-b"]}
         self.logs, self.ending, self.unanswered, self.askers = logs or {}, ending, unanswered, {}
         self.address = address or HEALTHY.node("m1").apiserver.address
@@ -51,11 +53,14 @@ class Site:
         if name == "further_requests":
             due = [row for row in map(str.split, args["requests"]) if (host, row[3]) not in self.unanswered]
             lines = [f"asked {row[0]} 7 {row[4]} {row[5]} {'own' if row[3] == 'dns' else '-'} answered" for row in due]
+        elif host not in self.confs:
+            return "@done\n"
         elif args["do"] == "logs":
+            assert list(args["confs"]) == [self.confs[host]]  # pod_reads.sh takes them as one path
             lines = [self.log(path, host) for path in args["paths"]]
         else:
             lines = [line for path in args["paths"] for line in (*map(json.dumps, self.rows(path)), "@code=200")]
-        return "\n".join(("@value conf /admin.conf", *lines, "@done\n"))
+        return "\n".join((f"@value conf {self.confs.get(host)}", *lines, "@done\n"))
 
 
 @pytest.fixture
@@ -89,9 +94,27 @@ def tested(tmp_path, monkeypatch):
     ],
 )
 def test_any_error_for_a_running_pod_is_a_failure(tested, answer):
-    verdict, rows = tested(Site({"w1-a": answer}))
+    verdict, rows = tested(Site({"w1-a": answer, "w1-b": answer}))
     assert (rows["logs"].state, rows["logs"].hosts) == ("fails", ("w1",))
     assert verdict != "healthy"
+
+
+@pytest.mark.parametrize("answer", ["404 pod w1-a does not exist", "400 Bad Request", NOT_STARTED])
+def test_an_error_of_one_pod_is_no_failure_of_a_node_that_serves_another_log(tested, answer):
+    verdict, rows = tested(Site({"w1-a": answer}))
+    assert (verdict, rows["logs"].hosts, rows["logs"].unproven) == ("healthy", ("m1", "w1"), ())
+
+
+@pytest.mark.parametrize(("second", "ending"), [("", []), (NOT_STARTED, []), ("404 ", ["w1-b"])])
+def test_a_failure_stands_if_the_second_pod_proves_nothing(tested, second, ending):
+    rows = tested(Site({"w1-a": "404 ", "w1-b": second}, ending=ending))[1]
+    assert (rows["logs"].state, rows["logs"].hosts) == ("fails", ("w1",))
+
+
+def test_a_peer_without_a_credential_is_not_asked(tested):
+    site = Site(address="10.0.2.15", confs={"m1": "/admin.conf"})
+    assert tested(site)[0] == "healthy"
+    assert site.askers == {"m1-a": "m1", "w1-a": "m1"}
 
 
 def test_another_pod_stands_in_for_one_that_has_ended(tested):
@@ -105,6 +128,8 @@ def test_another_pod_stands_in_for_one_that_has_ended(tested):
         (Site({"w1-a": "404 ", "w1-b": "404 "}, ending=["w1-a", "w1-b"]), True),
         (Site({"w1-a": "403 pods w1-a is forbidden: User a cannot get resource pods/log in API group"}), True),
         (Site({"w1-a": "401 Unauthorized"}), True),
+        (Site(dict.fromkeys(["w1-a", "w1-b"], "405 the server does not allow this method on the resource")), True),
+        (Site({"w1-a": NOT_STARTED, "w1-b": "400 container web in pod w1-b is terminated"}), True),
         (Site({"w1-a": "429 Too many requests"}), False),
         (Site({"w1-a": "000 curl: (7) Failed to connect"}), False),
         (Site({"w1-a": ""}), False),
