@@ -68,8 +68,10 @@ def _lost_layers(node: Node) -> Corruption | None:
 
 def corruption_in(crash: Crash) -> Corruption | None:
     """Return the corrupted database that this crash points to, or None."""
-    # First, because this error names a pod, which may be called "timeout" or "cursor".
     if crash.unit == "containerd" and search(crash.said, "runtime_record_damaged"):
+        before_name = crash.said.partition(" name ")[0]  # a pod may be called "timeout" or "cursor"
+        if search(before_name, "runtime_outer_cause"):
+            return None
         return Corruption(crash, "its record of a sandbox or a container", is_of_records=True)
     if search(crash.said, "runtime_outer_cause"):
         return None

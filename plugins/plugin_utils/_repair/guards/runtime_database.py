@@ -84,7 +84,7 @@ def plan_database(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -
     }
     more = ", even if containers that are not those of Kubernetes are lost" if args["shared"] else ""
     if found.is_of_records:
-        otherwise = ", or else start it with new databases" if args["shared"] else ""
+        otherwise = f", or else start it with new databases{more}" if args["shared"] else ""
         return Planned(f"remove the records that containerd cannot load, and start it{otherwise}", args)
     if keeps:
         return Planned(f"start containerd with a new store, and import the images of its pods again{more}", args)

@@ -34,7 +34,7 @@ kr_pause() {
 }
 
 kr_pack() {
-  local run_dir file turn
+  local run_dir file spare turn
   [ "$(uname -m)" = "$KR_ARG_MACHINE" ] && kr_there || return 0
   [ -z "${KR_ARG_ID:-}" ] || [ "$(kr_rt_id "$KR_ARG_IMAGE")" = "$KR_ARG_ID" ] ||
     kr_refuse differs "its $KR_ARG_IMAGE has another ID"
@@ -47,8 +47,12 @@ kr_pack() {
   find /var/lib/kuberevive -maxdepth 2 -name 'image-*.tar' -mmin +60 -exec rm -f {} + 2>/dev/null
   kr_room "$run_dir" 524288 102400 "a copy of $KR_ARG_IMAGE"
   file=$run_dir/image-$$.tar
+  spare=$(($(kr_df "$run_dir" 4) - $(kr_must_stay "$run_dir" 524288 102400)))
   for turn in 1 2 3 4 5 6; do
-    [ "$turn" -lt 6 ] && kr_export "$file" || { rm -f "$file"; kr_fail "$KR_ARG_IMAGE could not be exported"; }
+    if [ "$turn" -eq 6 ] || ! kr_export "$file" "$spare"; then
+      rm -f "$file"
+      kr_fail "$KR_ARG_IMAGE could not be exported into the $(kr_mib "$spare") that the disk can spare"
+    fi
     # On a busy node, ctr 2.3 ended 8 of 100 exports without an error before it had written everything.
     if ! kr_have tar || kr_whole "$file"; then break; fi
   done
@@ -69,7 +73,12 @@ kr_image_bulk() (
   kr_bulk "$@"
 )
 
-kr_export() { kr_image_bulk "export of $KR_ARG_IMAGE" 0 kr_rt_export "$KR_ARG_IMAGE" "$1" >&2; }
+# kr_export FILE KIB: fail if the file would grow beyond that size. An application's image may have many gigabytes, and
+# the kubelet of a healthy node would evict its pods.
+kr_export() (
+  ulimit -f $(($2 * 2)) 2>/dev/null # in blocks of 512 bytes; it only fails if a lower limit is in force
+  kr_image_bulk "export of $KR_ARG_IMAGE" 0 kr_rt_export "$KR_ARG_IMAGE" "$1" >&2
+)
 
 kr_import() {
   kr_largest "$KR_ARG_FILE"

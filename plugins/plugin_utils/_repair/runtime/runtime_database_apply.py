@@ -57,7 +57,8 @@ def _remove_records(work: Work, step: Step[DatabaseArgs]) -> Generator[StepResul
     if not step.args["shared"]:
         reason = (
             "no record is left that could be removed, and containerd still exits. With new databases, it loses each "
-            "image that no other node and no registry has: make sure that this node reaches a registry"
+            "image that no other node and no registry has, and the containers that are not those of Kubernetes: "
+            "make sure that this node reaches a registry"
         )
         raise StepRefused("no_record", reason, _LOSS)
     return False

@@ -84,9 +84,11 @@ kr_running_ids() {
   cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u
 }
 
+kr_recovery_error() { kr_log_end 5 containerd.service 5000 0 bare | grep 'failed to recover state' | tail -n 1; }
+
 # kr_named_id: print the ID of the record that containerd's last fatal error is about, if it names one.
 kr_named_id() {
-  kr_log_end 5 containerd.service 5000 0 bare | grep 'failed to recover state' | tail -n 1 |
+  kr_recovery_error |
     sed -nE 's/.*failed to recover state: [a-z ]*(sandbox|container) \\?"([0-9a-f]{64}).*/\2/p'
 }
 
@@ -156,6 +158,9 @@ kr_may_remove_records() {
   if ! kr_have containerd || ! kr_have ctr; then
     kr_refuse no_client "containerd and ctr are needed to remove a record, and one of them is not in PATH"
   fi
+  if [ -n "$KR_ARG_SOCKET" ] && kr_cri_answers; then
+    kr_refuse no_failure "containerd has loaded its records meanwhile: run again"
+  fi
 }
 
 # kr_remove_records: remove the records, and start containerd. If it exits again, report its crash, and whether anything
@@ -172,7 +177,11 @@ kr_remove_records() {
   kr_private_start
   running=$(kr_running_ids) || kr_refuse no_list "containerd does not list its tasks, so each record may be in use"
   surplus=
-  if records=$(kr_records); then surplus=$(printf '%s\n' "$records" | kr_surplus "$running" "$(kr_named_id)"); fi
+  if records=$(kr_records); then
+    surplus=$(printf '%s\n' "$records" | kr_surplus "$running" "$(kr_named_id)")
+  elif ! kr_recovery_error | grep -q 'failed to read container'; then # a slow node must not cost the images
+    kr_refuse no_list "containerd did not list its records, so it is unknown which have to go: run again"
+  fi
   busy=$(printf '%s\n' "$surplus" | awk '$1 == "runs" { print $NF; exit }')
   [ -z "$busy" ] || kr_refuse containers_run \
     "containerd cannot load its record of $busy, which still runs and would be forgotten: reboot the node first"

@@ -40,3 +40,14 @@ def test_an_image_is_found_and_exported_by_the_name_in_a_pod(shell, tmp_path, na
         "image.sh", do="pack", runtime="containerd", image=named, id=DIGEST, machine=os.uname().machine
     )
     assert "file" in answer.values, answer.rest
+
+
+@pytest.mark.parametrize(("size", "fits"), [("600M", True), ("1500M", False)])
+def test_an_export_cannot_fill_the_disk_of_a_peer(shell, tmp_path, size, fits):
+    machine = Machine(tmp_path, shell)
+    export = f'truncate -s {size} "$7" && touch {tmp_path}/written; exit 1'
+    machine.program("ctr", f'case " $* " in *" ls "*) echo a:1 ;; *) {export} ;; esac')
+    machine.program("df", "echo; echo 'disk 8000000 6000000 2000000 75% /'")
+    thresholds = "kr_thresholds() { echo 800000; }"
+    machine.run("image.sh", thresholds, do="pack", runtime="containerd", image="a:1", machine=os.uname().machine)
+    assert (tmp_path / "written").exists() is fits

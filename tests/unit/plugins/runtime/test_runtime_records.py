@@ -46,6 +46,7 @@ class Containerd:
         self.machine.program(
             "systemctl",
             f"""echo "$*" >>{home}/asked
+            [ "$1" != start ] || [ ! -e {home}/curable ] || touch {home}/cured
             case $* in *SubState*) echo SubState=failed ;; *ExecStart*) echo 'ExecStart=c --state /run/c ;' ;; esac""",
         )
         self.machine.program(
@@ -59,7 +60,7 @@ class Containerd:
             case $1:$2 in
               version:) [ -s daemon ] ;;
               tasks:ls) echo TASK PID STATUS; cat tasks ;;
-              containers:ls) ls "${{4##*=}}" ;;
+              containers:ls) [ ! -e unlisted ] && ls "${{4##*=}}" ;;
               containers:info) cat ./*/"$3" ;;
               containers:rm) rm ./*/"$4" ;;
               sandboxes:ls) cat stored ;;
@@ -86,7 +87,7 @@ class Containerd:
 
     def repair(self, **more):
         if self.is_cured:
-            (self.home / "cured").touch()
+            (self.home / "curable").touch()
         places = {"root": self.home / "root", "addresses": self.home / "addresses", "socket": "/none", "config": ""}
         args = {"unit": "containerd", "daemon": "containerd", "runtime": "containerd", "records": "true"}
         return self.machine.run("runtime_database.sh", **places, **args, **more)
@@ -125,6 +126,24 @@ def test_nothing_is_removed_if_the_tasks_are_unknown(node):
     (node.home / "tasks").unlink()
     assert node.repair().refused[0] == "no_list"
     assert node.records() == {OLD, NEW, APP, OTHER}
+
+
+def test_unread_records_are_not_taken_for_the_end_of_the_removal(node):
+    (node.home / "unlisted").touch()
+    (node.home / "log").write_text(f"{TWICE}\n")
+    assert (node.repair(shared="true").refused or [""])[0] == "no_list"
+
+
+def test_records_that_containerd_cannot_list_either_are_no_refusal(node):
+    (node.home / "unlisted").touch()
+    (node.home / "log").write_text(f'{FATAL}failed to list containers: failed to read container {OLD}"\n')
+    assert not node.repair().refused
+
+
+def test_a_containerd_that_has_loaded_its_records_is_not_stopped(node):
+    (node.home / "cured").touch()
+    assert (node.repair().refused or [""])[0] == "no_failure"
+    assert not (node.home / "asked").exists()
 
 
 @pytest.mark.parametrize(
@@ -204,6 +223,19 @@ def test_the_only_worker_loses_no_image_and_needs_no_consent(said):
     cluster = crashed(said)
     (step,), refusals = plan(cluster, diagnose(cluster)[0])
     assert (step.kind, step.args["records"], refusals) == ("runtime_database", True, ())
+
+
+@pytest.mark.parametrize("cause", ["input/output error", "cannot allocate memory", "permission denied"])
+@pytest.mark.parametrize("said", [STORED, FATAL + "failed to list containers: failed to read container a: not found"])
+def test_a_failure_of_the_machine_is_not_blamed_on_a_record(said, cause):
+    findings = diagnose(crashed(said.replace("not found", cause)))[0]
+    assert "runtime.database_corrupted" not in {finding.code for finding in findings}
+
+
+def test_the_plan_says_that_new_databases_cost_the_containers_of_others():
+    cluster = replace(crashed(TWICE), allow=frozenset([CONSENT]))
+    (step,), __ = plan(cluster, diagnose(cluster)[0])
+    assert "containers that are not those of Kubernetes are lost" in step.title
 
 
 def test_the_question_about_an_unreadable_database_names_the_images_of_the_pods():
