@@ -101,7 +101,7 @@ def test_an_image_goes_from_store_to_store(machine: Machine, runtime: str) -> No
     assert not Path(file).exists()
 
 
-@pytest.mark.parametrize("do", ["load", "trial"])
+@pytest.mark.parametrize("do", ["load", "test"])
 @pytest.mark.parametrize("first", ["49", "50"], ids=["is there", "is removed"])
 def test_only_snapshots_that_containerd_does_not_know_are_moved(machine: Machine, do: str, first: str) -> None:
     snapshots = machine.root / "io.containerd.snapshotter.v1.overlayfs" / "snapshots"
