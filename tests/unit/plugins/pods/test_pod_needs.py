@@ -210,7 +210,7 @@ def test_an_image_that_is_there_is_not_copied_and_the_kubelet_goes_on() -> None:
 
     args = {"images": ["a:1"], "peers": ["m1"], "runtime": "containerd", "socket": "/s", "also": ["b:1"], "damaged": []}
     assert not any(part.changed for part in image_copy.apply(Work(stores, "m2"), planned("image_copy", args, "m2")))
-    assert set(done) == {"there", "system", "finish", "pause", "trial"}
+    assert set(done) == {"there", "system", "finish", "pause", "test"}
 
 
 def test_an_empty_store_that_no_peer_can_fill_is_a_refusal() -> None:
