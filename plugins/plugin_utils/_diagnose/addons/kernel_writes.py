@@ -32,6 +32,8 @@ _CONNTRACK = {
 # kube-proxy writes these with a default if the key is absent or null.
 _WITH_DEFAULT = ("maxPerCore", "tcpEstablishedTimeout", "tcpCloseWaitTimeout")
 _REFUSED = "kernel_write_refused"
+# The statuses of a pod that keeps exiting. With any other, kube-proxy may never have tried the write on that node.
+_HAS_RUN = ("CrashLoopBackOff", "Error", "Running")
 
 
 def lost_right(addon: Addon, crash: Crash, cluster: Cluster) -> Cause | None:
@@ -41,9 +43,11 @@ def lost_right(addon: Addon, crash: Crash, cluster: Cluster) -> Cause | None:
         return None
     cause = reverted(addon, "kernel", crash.said, cluster.now)
     # Other add-ons are meant to run with fewer rights.
-    if cause is None and addon.role is PROXY:
+    if addon.role is not PROXY:
+        return replace(cause, advice=f"give the pods of {addon.title} their earlier rights back") if cause else None
+    if cause is None:
         cause = addon.cause(f"{addon.title} lacks {lack}, so it may not write to the kernel: {crash.said}")
-    return replace(cause, advice=f"give the pods of {addon.title} {lack}") if cause else None
+    return replace(cause, advice=f"give the pods of {addon.title} {lack}")
 
 
 def refused_setting(addon: Addon, crash: Crash, cluster: Cluster) -> Cause | None:
@@ -115,8 +119,10 @@ def _fails_everywhere(addon: Addon, cluster: Cluster) -> bool:
     Pods on nodes that are off are not ready either, so at least half of all pods must be seen to fail.
     """
     inspected = (node for node in cluster.nodes if node.kubelet is not None)
-    failing = sum(addon.name in map(workload_of, faltering(node)) for node in inspected)
-    if may_work_elsewhere(addon, cluster) or 2 * failing < addon.counts[1]:
+    failing = [pod for node in inspected for pod in faltering(node) if workload_of(pod) == addon.name]
+    if may_work_elsewhere(addon, cluster) or 2 * len(failing) < addon.counts[1]:
+        return False
+    if any(pod.status not in _HAS_RUN for pod in failing):
         return False
     crashes = (crash_of(down, addon.facts) for down in down_pods(cluster)[addon.name])
     return all(_refused_keys(crash.said) for crash in crashes if crash)

@@ -47,17 +47,54 @@ kr_has_host_ports() {
     grep -qE 'CNI-DN-|KUBE-HP-|cni_hostport'
 }
 
+# kr_has_served_volumes: succeed if a pod has a volume whose server or driver may be another pod of this node.
+kr_has_served_volumes() {
+  grep -E '/volumes/kubernetes\.io~|/volumeDevices/' /proc/self/mountinfo |
+    grep -qvE '/kubernetes\.io~(projected|secret|configmap|downward-api|empty-dir|local-volume)/'
+}
+
+# kr_may_stop_container ADVICE ID…: refuse unless the question can name its pod, and 30 seconds are enough for it.
+kr_may_stop_container() {
+  local advice link pod grace
+  advice=$1 pod=''
+  shift
+  for link in /var/log/containers/*-"$1".log; do
+    [ ! -L "$link" ] || pod=$(printf '%s\n' "${link##*/}" | awk -F _ '{ print $2 "/" $1 }')
+  done
+  [ -n "$pod" ] || kr_refuse unnamed "the pod of the running container $1 could not be determined: $advice"
+  grace=$(kr_rt_describe "$@" </dev/null |
+    sed -n 's/.*io\.kubernetes\.pod\.terminationGracePeriod": *"\([0-9][0-9]*\)".*/\1/p')
+  [ -n "$grace" ] || kr_refuse grace_period "the grace period of $pod could not be read: $advice"
+  [ "$grace" -le 30 ] ||
+    kr_refuse grace_period "$pod may need $grace seconds to end, and would be killed after 30: $advice"
+}
+
+# kr_may_stop_pods ADVICE: refuse if a running pod could lose data, or would not be started again.
+kr_may_stop_pods() {
+  local containers id pid
+  containers=$(kr_rt_of_pods) || kr_refuse no_list "the containers of this node's pods could not be listed: $1"
+  [ -n "$containers" ] || return 0
+  [ "$(kr_unit_activity kubelet)" = active ] ||
+    kr_refuse no_kubelet "the kubelet is not running, so it would not start the pods again"
+  ! kr_has_served_volumes ||
+    kr_refuse volumes "a pod has a CSI or network volume, whose server or driver may be stopped before that pod: $1"
+  while read -r id pid; do kr_may_stop_container "$1" "$id" "$pid"; done <<END
+$containers
+END
+}
+
 # kr_may_stop_all: refuse unless all that runs can be stopped, and will be started again.
 kr_may_stop_all() {
-  local reboot alive
+  local reboot alive pod
   reboot="add RequiresMountsFor=$KR_ARG_MOUNT to $KR_ARG_UNIT.service, drain the node, and reboot it"
   ! kr_has_strangers || kr_refuse other_owner "$KR_ARG_UNIT runs containers that are not those of Kubernetes: $reboot"
   if kr_find_own etcd static || kr_find_own kube-apiserver static; then
     kr_refuse control_plane "$KR_ARG_UNIT runs etcd or kube-apiserver: $reboot"
   fi
-  if [ -z "$KR_ARG_PODS" ] && [ -n "$(kr_running_pods)" ]; then
-    kr_refuse changed "pods have started on this node since the inspection: run again"
-  fi
+  for pod in $(kr_running_pods); do
+    printf '%s\n' "$KR_ARG_PODS" | grep -qxF "$pod" ||
+      kr_refuse changed "$pod has started on this node since the inspection: run again"
+  done
   alive=$(kr_alive) || kr_refuse no_list "the containers of this node could not be listed: $reboot"
   [ -n "$alive" ] || return 0
   kr_rt_find_client || kr_refuse no_client "this node has no client that can stop a container: $reboot"
@@ -65,6 +102,7 @@ kr_may_stop_all() {
   if [ "$KR_CLIENT" != crictl ] && kr_has_host_ports; then
     kr_refuse host_ports "without crictl, the host ports would keep leading to the stopped pods: $reboot"
   fi
+  kr_may_stop_pods "$reboot"
 }
 
 # kr_stop_each ID…: stop these containers at the same time.

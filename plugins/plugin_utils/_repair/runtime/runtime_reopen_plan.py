@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from ..._diagnose.common.enumerations import briefly
 from ..._diagnose.comparisons.hidden import REOPEN, STORE_HIDDEN, HiddenStore, hidden_stores
-from ..._diagnose.edits.components import RUNTIME
+from ..._diagnose.edits.components import RUNTIME, is_running
+from ..._diagnose.host.volumes import is_reporting
 from ..._diagnose.views.static_pods import own_manifests, running
 from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
@@ -28,6 +29,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     runtime, stores = facts_of(node, RuntimeFacts), hidden_stores(cluster, node.name)
     store = next(store for store in stores if store.component == RUNTIME)
     _check(node, runtime.unit, stores)
+    if store.pods:
+        _check_return(node, cluster, store)
     title = f"restart {runtime.unit}, so that it opens the store on the mount at {store.mount}"
     if store.pods:
         title = f"stop all pods of the node ({briefly(store.pods)}), and {title}"
@@ -58,6 +61,23 @@ def _check(node: Node, unit: str, stores: tuple[HiddenStore, ...]) -> None:
             raise Refuse(f"{unit} would lose its store by a restart: mount the same disk at {store.mount} again")
         if vital := sorted({"etcd", "kube-apiserver"} & running(node) & own_manifests(node).keys()):
             raise Refuse(f"{' and '.join(vital)} would be stopped, and the mounted store may lack the image: {reboot}")
+
+
+def _check_return(node: Node, cluster: Cluster, store: HiddenStore) -> None:
+    """Raise Refuse if the stopped pods would stay down. A restarted kubelet only knows them from an API server."""
+    # No API server may come back until this node can start its etcd or kube-apiserver.
+    has_control_plane = bool({"etcd", "kube-apiserver"} & own_manifests(node).keys())
+    if not is_running(node, "kubelet"):
+        why = "the kubelet does not run"
+    elif not has_control_plane and not is_reporting(node, cluster):
+        why = "no API server shows this node as Ready"
+    else:
+        return
+    raise Refuse(
+        f"nothing would start {briefly(store.pods)} again, because {why}. Repair that first; or, if these pods may "
+        f"stay down, add RequiresMountsFor={store.mount} to the runtime's unit, and reboot the node",
+        later=True,
+    )
 
 
 def _choice(title: str, store: HiddenStore) -> Choice:
@@ -105,6 +125,9 @@ containerd, Docker or CRI-O, starts the kubelet, and waits until the pods no lon
 
 Refused if the mount has no store or was removed, if the kubelet's directory is hidden, too, or if the runtime runs
 etcd, kube-apiserver, or containers that are not those of Kubernetes.
+
+Running pods are not stopped if the kubelet is down, if a worker is not Ready, if a pod has a grace period of over 30
+seconds, or if the node has a CSI or network volume.
 
 Needs the consent C(repair.apply=runtime_reopen).
 """,

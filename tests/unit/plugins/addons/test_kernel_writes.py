@@ -71,6 +71,19 @@ def test_the_configmap_stays_while_most_nodes_show_nothing():
     assert Proxy().crashes(DENIED).beside(wanted=40).diff() == []
 
 
+@pytest.mark.parametrize("status", ["ImagePullBackOff", "CreateContainerError", "Init:CrashLoopBackOff"])
+def test_the_configmap_stays_while_another_node_has_not_tried_the_write(status):
+    class Mixed(Proxy):
+        def _seen(self, node):
+            if node.name != "m2":
+                return super()._seen(node)
+            failing = super()._seen(healthy().node("w1")).kubelet.needs.pods
+            pods = replace(failing, waiting=(replace(failing.waiting[0], name="kube-system/q", status=status),))
+            return replace(node, kubelet=replace(node.kubelet, needs=replace(node.kubelet.needs, pods=pods)))
+
+    assert Mixed().crashes(DENIED).beside(wanted=4).diff() == []
+
+
 def test_a_pod_between_two_exits_does_not_count_as_working():
     assert Proxy().crashes(DENIED).beside(ready(since=1, last_run=1), wanted=2).added() == ["maxPerCore: 0"]
 
@@ -110,6 +123,14 @@ def test_another_addon_gets_a_lost_right_back_but_is_not_blamed_for_having_none(
     said = "open /proc/sys/net/ipv4/ip_forward: read-only file system"
     assert Proxy(name="calico-node").revised({"securityContext": {}}).crashes(said).added() == ['{"privileged": true}']
     assert "keeps exiting" in World(name="kube-flannel-ds").crashes(said).diagnosed().summary
+
+
+def test_an_addon_that_was_never_privileged_is_not_told_to_become_so():
+    world = Proxy(name="kube-flannel-ds")
+    world.container["securityContext"] = {"capabilities": {"add": ["NET_ADMIN"]}}
+    world.revised({"securityContext": {}}).crashes("open /proc/sys/net/ipv4/ip_forward: permission denied")
+    assert "NET_ADMIN" in world.added()[0]
+    assert "privileged" not in world.advice()
 
 
 def test_an_operators_configmap_is_only_named():

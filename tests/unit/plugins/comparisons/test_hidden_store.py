@@ -122,6 +122,28 @@ def test_no_restart_where_it_would_hurt(site, reason):
     assert reason in refusals["runtime_reopen"].reason
 
 
+def without_api_servers(cluster):
+    for master in cluster.masters:
+        cluster = changed(cluster, master.name, "apiserver", readyz=0)
+    return replace(cluster, nodes=tuple(replace(node, controllers=None) for node in cluster.nodes))
+
+
+@pytest.mark.parametrize(
+    "cluster",
+    [
+        without_api_servers(HEALTHY),
+        changed(HEALTHY, "w1", "kubelet", running=False, healthz="", active="inactive"),
+        changed(HEALTHY, "w1", "kubelet", running=False, healthz="", active="activating"),
+    ],
+    ids=["no API server", "a stopped kubelet", "a kubelet that keeps exiting"],
+)
+def test_no_pod_is_stopped_that_nothing_would_start_again(cluster):
+    _, steps, refusals = decided(hidden(cluster, pods="shop/db-0"))
+    assert "runtime_reopen" not in [step.kind for step in steps]
+    assert "nothing would start shop/db-0 again" in refusals["runtime_reopen"].reason
+    assert "runtime_reopen" in [step.kind for step in decided(hidden(cluster))[1]]
+
+
 def test_the_kubelet_is_only_reported_and_a_foreign_daemon_not_at_all():
     findings, steps, refusals = decided(hidden(HEALTHY, programs=("kubelet",)))
     assert (list(findings), steps, refusals) == (["host.store_hidden"], (), {})
@@ -178,7 +200,18 @@ def test_no_script_writes_to_half_a_store(shell, tmp_path, script, do):
     [
         ("", "", "stop-kubelet stop-app stop-sandbox restart start-kubelet"),
         ("rm alive/*", "", "stop-kubelet restart start-kubelet"),
-        ("kr_unit_activity() { echo inactive; }", "", "stop-app stop-sandbox restart"),
+        ("kr_unit_activity() { echo inactive; }; rm alive/app", "", "stop-sandbox restart"),
+        ("kr_unit_activity() { echo inactive; }", "no_kubelet", ""),
+        ("kr_unit_activity() { echo activating; }", "no_kubelet", ""),
+        ("kr_running_pods() { echo shop/a; echo shop/a-db; }", "changed", ""),
+        ("rm logs/*; kr_running_pods() { :; }; KR_ARG_PODS=", "unnamed", ""),
+        ("kr_rt_of_pods() { false; }", "no_list", ""),
+        ("GRACE=31", "grace_period", ""),
+        ("GRACE=259200", "grace_period", ""),
+        ("kr_rt_describe() { :; }", "grace_period", ""),
+        ("echo /k/pods/1/volumes/kubernetes.io~csi/pv/mount >>mounts", "volumes", ""),
+        ("echo /k/pods/1/volumes/kubernetes.io~nfs/pv >>mounts", "volumes", ""),
+        ("echo /k/plugins/kubernetes.io/csi/volumeDevices/pv/dev/1 >>mounts", "volumes", ""),
         ("kr_rt_stop() { :; }", "", "stop-kubelet start-kubelet"),
         ("STATE=empty", "changed", ""),
         ("KR_ARG_PODS=", "changed", ""),
@@ -189,13 +222,17 @@ def test_no_script_writes_to_half_a_store(shell, tmp_path, script, do):
     ],
 )
 def test_no_container_outlives_its_database(shell, tmp_path, site, refusal, actions):
-    machine = Machine(tmp_path, shell, places={"/run/containerd": tmp_path / "state"})
+    places = {"/run/containerd": "state", "/var/log/containers": "logs", "/proc/self/mountinfo": "mounts"}
+    machine = Machine(tmp_path, shell, places={path: tmp_path / name for path, name in places.items()})
     for program in ("iptables-save", "ip6tables-save", "nft"):
         machine.program(program, f"cat {tmp_path}/rules")
     machine.program("ctr", "exit 1")
     stubs = f"""{AT_ONCE}; {HALF}; cd {tmp_path}; mkdir alive; touch did alive/app alive/sandbox
         TASKS=state/io.containerd.runtime.v2.task
-        kr_ctr() {{ echo TASK; ls alive | sed 's/$/ 1 RUNNING/'; }}; kr_rt_of_pods() {{ echo app 1; }}
+        kr_ctr() {{ echo TASK; ls alive | sed 's/$/ 1 RUNNING/'; }}
+        kr_rt_of_pods() {{ [ ! -e alive/app ] || echo app 1; }}
+        mkdir logs; ln -s gone logs/a_shop_c-app.log; echo {VOLUME} >mounts; GRACE=30
+        kr_rt_describe() {{ echo '{{"io.kubernetes.pod.terminationGracePeriod": "'$GRACE'","a":"99"}}'; }}
         kr_rt_find_client() {{ KR_CLIENT=ctr; }}; kr_rt_stop() {{ rm alive/$1; echo stop-$1 >>did; }}
         kr_running_pods() {{ echo shop/a; }}; kr_unit_activity() {{ echo active; }}; kr_wait_unit() {{ :; }}
         kr_stop_kubelet() {{ echo stop-kubelet >>did; }}; kr_start_kubelet() {{ echo start-kubelet >>did; }}
