@@ -14,6 +14,8 @@ description:
     stay.
   - Refused if the mount has no store or was removed, if the kubelet's directory is hidden, too, or if the runtime runs
     etcd, kube-apiserver, or containers that are not those of Kubernetes.
+  - Running pods are not stopped if the kubelet is down, if a worker is not Ready, if a pod has a grace period of over
+    30 seconds, or if the node has a CSI or network volume.
   - Needs the consent C(repair.apply=runtime_reopen).
   - "C(rollback.yml) never undoes this repair: the containers of today are in the mounted store."
 options:
