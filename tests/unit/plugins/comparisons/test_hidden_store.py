@@ -182,7 +182,7 @@ HALF = f'kr_hidden_store() {{ [ -e restarted ] || echo "$STATE {ROOT} /a"; }}; S
 @pytest.mark.parametrize(
     ("script", "do"),
     [
-        *(("image.sh", do) for do in ("load", "replace", "pull", "trial")),
+        *(("image.sh", do) for do in ("load", "replace", "pull", "test")),
         *(("layer_files.sh", "unpack"), ("runtime_database.sh", ""), ("container_remove.sh", "")),
     ],
 )
