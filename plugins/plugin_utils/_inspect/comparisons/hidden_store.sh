@@ -116,9 +116,9 @@ kr_hidden_store() {
 
 # kr_running_pods: print NAMESPACE/NAME of each pod that has a running container. No daemon is asked.
 kr_running_pods() {
-  local id link
-  for id in $(cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u); do
-    for link in /var/log/containers/*-"$id".log; do
+  local container link
+  for container in $(cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u); do
+    for link in /var/log/containers/*-"$container".log; do
       [ ! -L "$link" ] || printf '%s\n' "${link##*/}"
     done
   done | awk -F _ '{ print $2 "/" $1 }' | sort -u
