@@ -95,7 +95,8 @@ def test_a_command_that_changes_the_node_is_noticed(command):
 
 @for_each(engine.CHECKS)
 def test_each_placeholder_has_a_value_from_the_node_or_from_its_check(check):
-    given = OF_THE_NODE | modules()[check.function.__module__].literals
+    giver = check.function.__globals__.get("advice_values", check.function)  # if the report fills that advice, too
+    given = OF_THE_NODE | modules()[giver.__module__].literals
     for declared in check.reports:
         assert {name for advice in declared.all_advice for name in advice.placeholders} - given == set()
 
