@@ -48,7 +48,8 @@ def _needed(scripts: str, runtime: str) -> tuple[str, ...]:
     """Return the scripts with those that they need, after the runtime's files if one has the argument runtime."""
     names = with_needs(scripts)
     is_used = any("runtime" in group for name in names for group in declared(name))
-    return (*(runtime_files(runtime) if is_used else ()), *names)
+    first = runtime_files(runtime) if is_used else ()
+    return (*first, *(name for name in names if name not in first))
 
 
 def _texts(*names: str) -> list[str]:

@@ -372,4 +372,5 @@ def test_each_runtime_has_exactly_the_functions_that_scripts_call(path: Path) ->
 def test_only_repairs_of_the_faults_of_one_runtime_call_its_client() -> None:
     calling = {p.stem for p in OF_STEPS if re.search(r"kr_limit \S+ (docker|ctr|crictl|podman) ", read_script(p))}
     # holder_remove frees the name of a Docker container. sandboxes_end needs crictl for CRI-O, which runs no pause.
-    assert calling == {"crictl", "container_remove", "kubelet_driver", "holder_remove", "sandboxes_end"}
+    of_one_runtime = {"container_remove", "kubelet_driver", "runtime_records"}
+    assert calling == {"crictl", "holder_remove", "sandboxes_end", *of_one_runtime}

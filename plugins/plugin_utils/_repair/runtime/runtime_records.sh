@@ -2,8 +2,9 @@
 # Remove the records that keep the CRI plugin of containerd from starting, through a containerd without that plugin on a
 # private socket. Images stay, and so does each record whose processes run.
 # KR_ARG_CONFIG: containerd's configuration. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
-# Needs: kubelet_lib.sh runtime_lib.sh runtime.sh
-# Optional: addresses config root runtime socket unit
+# Writes only: containerd's own database, and the addresses of the sandboxes that it removes.
+# Needs: crictl.sh kubelet_lib.sh runtime_lib.sh runtime.sh
+# Optional: addresses config root socket unit
 KR_PRIVATE=/run/kuberevive/containerd
 KR_PRIVATE_PID=
 

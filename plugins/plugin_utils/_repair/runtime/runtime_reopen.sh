@@ -71,16 +71,16 @@ kr_may_stop_container() {
 
 # kr_may_stop_pods ADVICE: refuse if a running pod could lose data, or would not be started again.
 kr_may_stop_pods() {
-  local containers id pid
+  local containers container
   containers=$(kr_rt_of_pods) || kr_refuse no_list "the containers of this node's pods could not be listed: $1"
   [ -n "$containers" ] || return 0
   [ "$(kr_unit_activity kubelet)" = active ] ||
     kr_refuse no_kubelet "the kubelet is not running, so it would not start the pods again"
   ! kr_has_served_volumes ||
     kr_refuse volumes "a pod has a CSI or network volume, whose server or driver may be stopped before that pod: $1"
-  while read -r id pid; do kr_may_stop_container "$1" "$id" "$pid"; done <<END
-$containers
-END
+  for container in $(printf '%s\n' "$containers" | awk '{ print $1 ":" $2 }'); do
+    kr_may_stop_container "$1" "${container%:*}" "${container#*:}"
+  done
 }
 
 # kr_may_stop_all: refuse unless all that runs can be stopped, and will be started again.

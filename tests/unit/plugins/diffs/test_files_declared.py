@@ -20,6 +20,10 @@ _HARMLESS = {"kubelet_lib.sh", "x509.sh", "etcd_snapshot.sh", "etcd_tools.sh"}
 # The kinds that reach a writing script and declare no file, each with the reason.
 _EXCUSED = {
     "layer_restore": "writes into the runtime's store of images; its title names the images",
+    **dict.fromkeys(
+        ("addon_finish", "packet_path", "pod_resolver", "proxy_server", "stored_token"),
+        "replaces pods; before one of the network plugin, that only saves copies of the CNI files",
+    ),
 }
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import inspect
 import re
 import shlex
 import subprocess
@@ -95,8 +96,9 @@ def test_a_command_that_changes_the_node_is_noticed(command):
 
 @for_each(engine.CHECKS)
 def test_each_placeholder_has_a_value_from_the_node_or_from_its_check(check):
-    giver = check.function.__globals__.get("advice_values", check.function)  # if the report fills that advice, too
-    given = OF_THE_NODE | modules()[giver.__module__].literals
+    given = OF_THE_NODE | modules()[check.function.__module__].literals
+    if shared := check.function.__globals__.get("advice_values"):  # the report fills that advice, too
+        given |= set(re.findall(r'"(\w+)":', inspect.getsource(shared)))
     for declared in check.reports:
         assert {name for advice in declared.all_advice for name in advice.placeholders} - given == set()
 
