@@ -35,7 +35,7 @@ next_boot:
       - '^w1: would not come back'
       - names the feature gate CSIMigration
       - clean.conf:1 deletes /etc/cni/net.d/
-      - the route to 10.244.0.0/24 is lost, because pod-routes does not start
+      - 'the route to 10.244.0.0/24 is lost, because\s+pod-routes\s+does\s+not\s+start'
     by_hand: # only a start of the kubelet could test this value
       m1: sed -i '/^maxPods. many/d' /var/lib/kubelet/config.yaml; sync
     repair: [boot.edit]
