@@ -11,12 +11,8 @@ next_boot:
     rc: 2
     finds: [boot.setting_rejected]
     says: ['^m1: could not tell', 'only a start can test memoryManagerPolicy', '^w1: would come back$']
-  # Both files have changed. The kubelet's has only evaluated settings, but the lab gives containerd one that no rule knows.
+  # Files that have changed, and have only evaluated settings.
   - before: sed -i /memoryManagerPolicy/d /var/lib/kubelet/config.yaml; echo '# ours' >>/etc/containerd/config.toml; sync
-    rc: 2
-    finds: [boot.setting_rejected]
-    says: ['^m1: could not tell: containerd has not started [^;]* only a start can test restrict_oom_score_adj [^ ]*$']
-  - before: systemctl restart containerd
     says: ['^m1: would come back$']
   - faults: [boot.files_lost, boot.settings_edited]
     rc: 2

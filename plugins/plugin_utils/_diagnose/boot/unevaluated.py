@@ -92,13 +92,14 @@ _PASSING_FLAGS = {
 }
 # The flags that only decide how much a program logs, with their values.
 _OF_LOGGING = re.compile(r"v=\d?|log-level=(debug|info|warn|error)?")
-# The settings of containerd that runtime.py and programs.py compare with the machine, and the level of its log.
+# The settings of containerd that runtime.py and programs.py compare with the machine, the level of its log, and the
+# limit on OOM scores, which nodes that are containers need, and which only makes containerd ask for less.
 _OF_CONTAINERD = re.compile(
     r"(version|root|(.*\.)?grpc\.address|sandbox_image|pinned_images\.sandbox|cni\.(bin|conf)_dir)=.*"
     r"|(.*\.)?snapshotter=\"(overlayfs|native)\"|containerd\.default_runtime_name=.*"
     r"|containerd\.runtimes\.[\w-]+\.(runtime_type=\"io\.containerd\.runc\.v2\"|options\.systemdcgroup=(true|false))"
     r"|containerd\.runtimes\.runc\.options\.binaryname=.*|registry\.config_path=\"/[\w./-]+\""
-    r"|debug\.level=\"(debug|info|warn|error)\""
+    r"|debug\.level=\"(debug|info|warn|error)\"|restrict_oom_score_adj=true"
 )
 # Seconds in which a kubelet notices a changed manifest, and ends the pod of the old one.
 _APPLIED_WITHIN = 60

@@ -172,6 +172,11 @@ def test_a_setting_of_containerd_is_named_with_its_line(lines, named):
     assert f"only a start can test {named} ({TOML}:" in unknown(with_text(lab(), TOML, "", lines))
 
 
+def test_the_limit_on_oom_scores_passes():
+    lines = '[plugins."io.containerd.grpc.v1.cri"]\n  restrict_oom_score_adj = true\n'
+    assert answer(with_text(lab(), TOML, "", lines)) == []
+
+
 def test_the_defaults_of_containerd_pass():
     defaults = "[grpc]\n  max_recv_message_size = 16777216\n  tcp_address = ''\n"
     cluster = with_text(lab(), TOML, "", defaults.replace("'", '"'))
