@@ -136,7 +136,11 @@ class ActionModule(StepBase):
         )
 
     def _with_down_before(self, diagnosis: Diagnosis, cluster: Cluster, scope: Scope) -> Diagnosis:
-        """In a renewal, note what is down before the first repair, and mark the findings about that at the end."""
+        """Keep a certificate renewal from being blamed for applications that were already down.
+
+        Before the first repair, store which applications fail. For the verdict, put the findings about those
+        applications into `down_before`, unless they have become worse. Other runs get their diagnosis unchanged.
+        """
         if not self._task.args.get("is_renewal"):
             return diagnosis
         has_steps = any(True for __ in self.store.steps())
