@@ -114,12 +114,18 @@ kr_hidden_store() {
   esac
 }
 
-# kr_running_pods: print NAMESPACE/NAME of each pod that has a running container. No daemon is asked.
-kr_running_pods() {
+# kr_ids_with_process: print the ID of each container and sandbox that has a process. No daemon is asked.
+kr_ids_with_process() { cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u; }
+
+# kr_pods_of_containers <IDS: print NAMESPACE/NAME of each container's pod, from the name of the link to its log.
+kr_pods_of_containers() {
   local container link
-  for container in $(cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u); do
+  while read -r container; do
     for link in /var/log/containers/*-"$container".log; do
       [ ! -L "$link" ] || printf '%s\n' "${link##*/}"
     done
-  done | awk -F _ '{ print $2 "/" $1 }' | sort -u
+  done | awk -F _ '{ print $2 "/" $1 }'
 }
+
+# kr_running_pods: print NAMESPACE/NAME of each pod that has a running container.
+kr_running_pods() { kr_ids_with_process | kr_pods_of_containers | sort -u; }

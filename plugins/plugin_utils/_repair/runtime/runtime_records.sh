@@ -3,7 +3,7 @@
 # private socket. Images stay, and so does each record whose processes run.
 # KR_ARG_CONFIG: containerd's configuration. KR_ARG_ADDRESSES: where host-local keeps the addresses of pods.
 # Writes only: containerd's own database, and the addresses of the sandboxes that it removes.
-# Needs: crictl.sh kubelet_lib.sh runtime_lib.sh runtime.sh
+# Needs: crictl.sh hidden_store.sh kubelet_lib.sh runtime_lib.sh runtime.sh
 # Optional: addresses config root socket unit
 KR_PRIVATE=/run/kuberevive/containerd
 KR_PRIVATE_PID=
@@ -82,7 +82,7 @@ kr_running_ids() {
   local tasks
   tasks=$(kr_private_ctr tasks ls) || return 1
   printf '%s\n' "$tasks" | awk 'NR > 1 && $3 != "STOPPED" { print $1 }'
-  cat /proc/[0-9]*/cgroup 2>/dev/null | grep -oE '[0-9a-f]{64}' | sort -u
+  kr_ids_with_process
 }
 
 kr_recovery_error() { kr_log_end 5 containerd.service 5000 0 bare | grep 'failed to recover state' | tail -n 1; }

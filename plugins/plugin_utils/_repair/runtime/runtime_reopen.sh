@@ -55,12 +55,10 @@ kr_has_served_volumes() {
 
 # kr_may_stop_container ADVICE ID…: refuse unless the question can name its pod, and 30 seconds are enough for it.
 kr_may_stop_container() {
-  local advice link pod grace
-  advice=$1 pod=''
+  local advice pod grace
+  advice=$1
   shift
-  for link in /var/log/containers/*-"$1".log; do
-    [ ! -L "$link" ] || pod=$(printf '%s\n' "${link##*/}" | awk -F _ '{ print $2 "/" $1 }')
-  done
+  pod=$(printf '%s\n' "$1" | kr_pods_of_containers | tail -n 1)
   [ -n "$pod" ] || kr_refuse unnamed "the pod of the running container $1 could not be determined: $advice"
   grace=$(kr_rt_describe "$@" </dev/null |
     sed -n 's/.*io\.kubernetes\.pod\.terminationGracePeriod": *"\([0-9][0-9]*\)".*/\1/p')
