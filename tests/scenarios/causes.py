@@ -18,9 +18,9 @@ from functools import partial
 from typing import Any
 
 from kr_lab.state import load
-from scenarios.applications import true_consents
 from scenarios.data_plane import works
 from scenarios.nodes import ask, forget, succeeds
+from scenarios.outage_series import true_consents
 from scenarios.recovery import KEPT, is_kept, on_a_lab, repaired
 from scenarios.reported import POWER_CUT, REPORTED, Reported
 from scenarios.reported_by_symptom import BY_SYMPTOM

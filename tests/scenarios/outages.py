@@ -7,7 +7,7 @@ import random
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Literal
+from typing import Any, ClassVar, Literal
 
 from kr_lab import faults, power
 from kr_lab.cluster import kubectl
@@ -15,11 +15,11 @@ from kr_lab.host import LabError
 from kr_lab.node import node_sh
 from kr_lab.state import Lab
 
-__all__ = ["OUTAGES", "Outage", "Site"]
+__all__ = ["NO_ANSWER", "OUTAGES", "Outage", "Site"]
 
 _SNAPSHOT = "/var/backups/etcd/nightly.db"
 _LAYERS = "/var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/*/fs/usr/local/bin"
-_NO_ANSWER = r"unreachable|not (be )?reach|no answer|not answer|NotReady|not ready|is off|cut off|silent|dead"
+NO_ANSWER = r"unreachable|not (be )?reach|no answer|not answer|NotReady|not ready|is off|cut off|silent|dead"
 
 
 @dataclass(frozen=True)
@@ -28,10 +28,11 @@ class Site:
 
     lab: Lab
     chance: random.Random
+    namespace: ClassVar[str] = "shop"
 
     def api(self, words: str, *more: str) -> str:
-        """Run kubectl in the namespace of the shop."""
-        return kubectl(self.lab, "-n", "shop", *words.split(), *more, timeout=300)
+        """Run kubectl in the namespace of the application, unless the words name another."""
+        return kubectl(self.lab, "-n", self.namespace, *words.split(), *more, timeout=300)
 
     def sh(self, node: str, script: str) -> str:
         """Run a script on a node, or on its disk while it is off."""
@@ -93,7 +94,7 @@ class Outage:
 def _node_dead(site: Site) -> Outage:
     site.cut("w2")
     site.until_evicted()
-    return Outage("w2 is off, and db-0 stays Terminating", ("w2", _NO_ANSWER), has_fence=True)
+    return Outage("w2 is off, and db-0 stays Terminating", ("w2", NO_ANSWER), has_fence=True)
 
 
 def _pod_forced(site: Site) -> Outage:
@@ -101,7 +102,7 @@ def _pod_forced(site: Site) -> Outage:
     site.until_evicted()
     site.api("delete pod db-0 --force --grace-period=0")
     site.until("pod db-0", ".spec.nodeName", "w1")
-    return Outage("w2 is off, and db-0 was deleted by force; its volume stays attached", ("w2", _NO_ANSWER + "|attach"))
+    return Outage("w2 is off, and db-0 was deleted by force; its volume stays attached", ("w2", NO_ANSWER + "|attach"))
 
 
 def _node_deleted(site: Site) -> Outage:
@@ -109,14 +110,14 @@ def _node_deleted(site: Site) -> Outage:
     site.api("delete node w2")
     site.until("pod db-0", ".spec.nodeName", "w1")
     says = "w2 is destroyed, and its Node was deleted; the volume stays attached"
-    return Outage(says, ("w2", _NO_ANSWER + "|attach"), "never", has_fence=site.chance.random() < 0.5, is_gone=True)
+    return Outage(says, ("w2", NO_ANSWER + "|attach"), "never", has_fence=site.chance.random() < 0.5, is_gone=True)
 
 
 def _node_cut_off(site: Site) -> Outage:
     site.fault("node.cut_off", "w2")
     site.until_evicted()
     says = "w2 is cut off, but its database still writes"
-    return Outage(says, ("w2", _NO_ANSWER), has_fence=site.chance.random() < 0.5, allow=("node.free_pods=w2",))
+    return Outage(says, ("w2", NO_ANSWER), has_fence=site.chance.random() < 0.5, allow=("node.free_pods=w2",))
 
 
 def _kubelet_dead(site: Site) -> Outage:
