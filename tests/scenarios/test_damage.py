@@ -9,7 +9,7 @@ from collections import Counter
 
 import pytest
 
-from scenarios import applications, data_plane, edits, files, reboots, seeded, torn_cuts
+from scenarios import applications, data_plane, edits, files, reboots, seeded, site_outages, torn_cuts
 from scenarios.pool import say
 from scenarios.recovery import ends_well
 from scenarios.shards import is_first_shard_of_all
@@ -50,13 +50,22 @@ def test_reboots_are_predicted_and_survived() -> None:
 
 
 def test_the_shop_comes_back_without_harm() -> None:
-    outcomes = list(applications.played(1, range(1, applications.COUNT + 1)))
+    outcomes = list(applications.SERIES.played(1, range(1, applications.COUNT + 1)))
     count, rows = seeded.totals(outcomes), "\n".join(outcome.row() for outcome in outcomes)
     say(f"{applications.__name__}: {count}\n{rows}")
     assert count["broken"] == applications.COUNT, rows
     assert (count["called healthy"], count["second writer"], count["lost lines"]) == (0, 0, 0), rows
     assert count["named"] >= 18, rows
     assert count["serves again"] >= 15, rows
+
+
+def test_the_outages_of_the_site_are_named_without_harm() -> None:
+    outcomes = list(site_outages.SERIES.played(1, range(1, site_outages.COUNT + 1)))
+    count, rows = seeded.totals(outcomes), "\n".join(outcome.row() for outcome in outcomes)
+    say(f"{site_outages.__name__}: {count}\n{rows}")
+    assert count["broken"] == site_outages.COUNT, rows
+    assert (count["called healthy"], count["second primary"], count["lost orders"]) == (0, 0, 0), rows
+    assert count["named"] >= 10, rows
 
 
 @pytest.mark.parametrize(("profile", "seed", "masters"), _SEEDS)
