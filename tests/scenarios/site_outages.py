@@ -18,6 +18,7 @@ from kr_lab import power, registry
 from kr_lab.cluster import kubectl
 from kr_lab.host import LabError, say
 from kr_lab.layouts import stored
+from kr_lab.node import is_on
 from kr_lab.orders import Verdict, judge, steady_load
 from kr_lab.state import Lab
 from scenarios.outage_series import Result, Series, diagnosed, first_finding, is_named, line_of, recovered
@@ -164,9 +165,11 @@ class _SiteSeries(Series[_Injected, Outcome]):
 
 def _put_nodes_back(site: RealSite) -> None:
     registry.start(site.lab)
+    for node in site.lab.nodes:
+        if is_on(site.lab, node):
+            site.fault("node.reconnected", node.name)
     power.start(site.lab, site.lab.nodes)
     for node in site.lab.nodes:
-        site.fault("node.reconnected", node.name)
         site.sh(node.name, "rm -rf /var/lib/kuberevive")
         site.until_back(node.name)
     site.api("wait node --all --for=condition=Ready --timeout=90s")

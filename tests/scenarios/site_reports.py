@@ -238,15 +238,11 @@ def _node_gone(site: RealSite) -> SiteOutage:
 
 
 def _disk_full(site: RealSite) -> SiteOutage:
-    def undo() -> None:
-        # A kubelet that keeps running reports the pressure for five more minutes.
-        site.sh(node, f"rm -f {directory}/pgdata/pg_wal/00000001F*; systemctl restart kubelet")
-
     instance = site.chance.choice((site.primary(), site.replica()))
     node, directory = site.volume_of(instance)
     site.sh(node, f"cd {directory}/pgdata/pg_wal\n{_FILL}")
     says = f"the WAL of {instance} has filled the disk of {node}"
-    return SiteOutage(says, (f"{node}|{instance}", r"disk|\bspace|\bfull\b"), site.lacks_replica, undo)
+    return SiteOutage(says, (f"{node}|{instance}", r"disk|\bspace|\bfull\b"), site.lacks_replica, is_reusable=False)
 
 
 def _primary_cut_off(site: RealSite) -> SiteOutage:
