@@ -259,10 +259,21 @@ def _directory_torn(site: RealSite) -> SiteOutage:
     for node, directory in volumes:
         site.sh(node, f"rmdir {directory}/pgdata/pg_tblspc")
     power.start(site.lab, site.lab.nodes)
-    for node in _WORKERS:
-        site.until_back(node)
+    time.sleep(30)
+    return _after_torn_cut(site)
+
+
+def _after_torn_cut(site: RealSite) -> SiteOutage:
+    """Describe the outage. If the cut has also torn the database of a containerd, that is a true cause as well."""
     says = "after a torn power cut of both workers, both instances lack the directory pg_tblspc"
-    return SiteOutage(says, ("pg_tblspc",), is_reusable=False)
+    cause = "pg_tblspc"
+    for node in _WORKERS:
+        if "panic:" in site.sh(node, "journalctl -b -u containerd -o cat"):
+            says += f", and containerd panics on {node}"
+            cause += f"|{node}.*containerd.*(corrupt|damaged|panic)"
+        else:
+            site.until_back(node)
+    return SiteOutage(says, (cause,), is_reusable=False)
 
 
 # Each with the issue on github.com that reports it. Those after which a lab is least likely to be reusable come last.
