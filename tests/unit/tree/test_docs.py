@@ -212,6 +212,18 @@ def test_the_figures_of_the_series_are_those_of_the_recorded_runs() -> None:
     assert f"took {max(int(row['seconds']) for row in causes)} s" in page
 
 
+def test_the_figures_of_the_site_are_those_of_its_first_tries() -> None:
+    rows = _first_tries("site.csv")
+    counts = Counter(key for row in rows for key in row if row[key] == "True")
+    page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+    healthy = f"{counts['called_healthy']} were called healthy while no order was taken, and {counts['damage_missed']}"
+    assert f"Of {len(rows)} outages, {counts['named']} got their cause. {healthy} more" in page
+    for column in ("called_healthy", "damage_missed", "named", "repaired"):
+        assert re.search(rf"^\| {column.replace('_', ' ')} \|[^|]+\| {counts[column]} \|[^|]+\|$", page, re.MULTILINE)
+    assert counts["two_primaries"] == 0
+    assert {row["lost_orders"] for row in rows} <= {"0", "None"}
+
+
 def test_the_figures_of_the_labelled_outages_are_those_of_their_first_tries() -> None:
     rows = [row for row in _first_tries("causes.csv") if row["repairable"]]
     counts = Counter(key for row in rows for key in row if row[key] == "True")
