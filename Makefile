@@ -61,7 +61,7 @@ dist: venv
 test: setup
 	tests/run.sh
 
-# SHARD=2/4: the second quarter of the scenarios; other values: see docs/testing.md. What passed on the same tree is not played again.
+# SHARD=2/4: the second quarter of the scenarios; other values: see docs/development/testing.md. What passed on the same tree is not played again.
 # test-release plays each finding, repair, consent, profile, layout and kind of machine once.
 test-release test-all: setup
 	tests/setup-uutils.sh

@@ -1,5 +1,5 @@
 ---
-# What all scenarios in molecule/ share. Their nodes are a cluster of the lab (docs/lab.md).
+# What all scenarios in molecule/ share. Their nodes are a cluster of the lab (docs/development/lab.md).
 prerun: false # else Molecule copies the collection away and tests the copy
 ansible:
   cfg:

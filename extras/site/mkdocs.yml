@@ -52,8 +52,8 @@ nav:
   - Plays of each playbook: playbooks/
   - Roles: roles/
   - Development:
-      - architecture.md
-      - adding-a-fault.md
-      - lab.md
-      - testing.md
-      - benchmarks.md
+      - development/architecture.md
+      - development/adding-a-fault.md
+      - development/lab.md
+      - development/testing.md
+      - development/benchmarks.md

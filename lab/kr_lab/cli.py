@@ -290,7 +290,7 @@ def parser() -> argparse.ArgumentParser:
         commands,
         "default-objects",
         _default_objects,
-        "roles and bindings of a fresh cluster, as JSON (see docs/lab.md)",
+        "roles and bindings of a fresh cluster, as JSON (see docs/development/lab.md)",
     )
     one = _add(commands, "ballast", _ballast, "make the cluster as large as one in production")
     one.add_argument("--database", type=int, default=0, metavar="MIB", help="fill etcd up to that size")

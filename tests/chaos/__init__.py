@@ -1,1 +1,1 @@
-"""Random faults, and a random event while they are repaired: docs/testing.md."""
+"""Random faults, and a random event while they are repaired: docs/development/testing.md."""

@@ -1,4 +1,4 @@
-"""Measures the replay: how many one-line faults in checks and plans it catches (docs/testing.md).
+"""Measures the replay: how many one-line faults in checks and plans it catches (docs/development/testing.md).
 
 python tests/replay/mutants.py SEED
 """

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.applications [--seed N] [--labs N] [NUMBER …]
 
 Without numbers, it plays the outages that tests/results/applications.csv lacks for that seed, so it can be resumed.
-Whether the shop serves is decided without the product. docs/testing.md explains the results.
+Whether the shop serves is decided without the product. docs/development/testing.md explains the results.
 """
 
 from __future__ import annotations

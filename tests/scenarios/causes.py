@@ -4,7 +4,7 @@
 
 Outages 1 to 10 are those of reported.py, and 11 to 22 those of reported_by_symptom.py. Whether the cluster has
 recovered is decided without the product. Each try is added to tests/results/causes.csv, and its runs stay in
-tests/output/cause-NUMBER-TRY. docs/testing.md explains the results.
+tests/output/cause-NUMBER-TRY. docs/development/testing.md explains the results.
 """
 
 from __future__ import annotations

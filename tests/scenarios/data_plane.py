@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.data_plane [--seed N] [--labs N] [NUMBER …]
 
 Changes 1 to 30 are those of mishaps.py, and 31 to 60 those of stalls.py. Whether the cluster works is decided without
-the product. Prints a row for each change, and the totals; docs/testing.md explains them.
+the product. Prints a row for each change, and the totals; docs/development/testing.md explains them.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.edits [--seed N] [--labs N] [NUMBER …]
 
 The cluster is new each time, so that no backup of an earlier repair helps. Whether it works is decided without the
-product. Prints a row for each edit, and the totals; docs/testing.md explains them.
+product. Prints a row for each edit, and the totals; docs/development/testing.md explains them.
 """
 
 from __future__ import annotations

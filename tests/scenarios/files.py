@@ -4,7 +4,7 @@
 
 Every damage is diagnosed. One of the three of each file is repaired by recover-power-loss.yml, and the test undoes the
 others. The components keep running meanwhile, so the finding cannot come from their logs. Prints a table;
-docs/testing.md explains it.
+docs/development/testing.md explains it.
 """
 
 from __future__ import annotations

@@ -13,7 +13,7 @@ __all__ = ["scenario_index"]
 _HEAD = """# Scenarios by subject
 
 Each scenario is one file, whose keys [story.py](../scenarios/story.py) explains.
-[testing.md](../../docs/testing.md#scenarios) says how to play one. *In* names the smallest of `make test`,
+[testing.md](../../docs/development/testing.md#scenarios) says how to play one. *In* names the smallest of `make test`,
 `make test-release` and `make test-all` that plays it. `make generated` writes this page.
 """
 # The first word of a finding's code -> its subject.

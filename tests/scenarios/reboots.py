@@ -4,7 +4,7 @@
 
 The node's disk is copied before the change, after it, and after the repair, so one lab boots with and without the
 repair. The next change finds the cluster as the last one left it, if it works and the product agrees. Prints a row for
-each change, and the totals; docs/testing.md explains them.
+each change, and the totals; docs/development/testing.md explains them.
 """
 
 from __future__ import annotations

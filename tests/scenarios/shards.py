@@ -1,4 +1,4 @@
-"""The part of make test-all that SHARD selects: "2/4", "missing" or "since:COMMIT" (docs/testing.md)."""
+"""The part of make test-all that SHARD selects: "2/4", "missing" or "since:COMMIT" (docs/development/testing.md)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Random faults whose repair is interrupted (docs/testing.md), each on a lab of its own. Only in make test-all."""
+"""Random faults whose repair is interrupted, each on a lab of its own.
+
+Only in make test-all. See docs/development/testing.md.
+"""
 
 from __future__ import annotations
 

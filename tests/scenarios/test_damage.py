@@ -1,6 +1,7 @@
-"""Damage that nobody chose: each control plane file in turn, random changes, and torn power cuts (docs/testing.md).
+"""Damage that nobody chose: each control plane file in turn, random changes, and torn power cuts.
 
 Only in make test-all, in its first shard, each on a lab of its own. Each series prints its figures for the manual.
+See docs/development/testing.md.
 """
 
 from __future__ import annotations

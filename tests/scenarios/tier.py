@@ -1,4 +1,4 @@
-"""The scenarios of make test-release: a few that together cover everything once (docs/testing.md)."""
+"""The scenarios of make test-release: a few that together cover everything once (docs/development/testing.md)."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.torn_cuts [--profile legacy] [--masters 1] SEED …
 
 The seed chooses the nodes and the moment. What breaks also depends on what they write just then, so a seed does not
-repeat its damage. Each cut adds a row to tests/results/torn_cuts.csv; docs/testing.md explains the results.
+repeat its damage. Each cut adds a row to tests/results/torn_cuts.csv; docs/development/testing.md explains the results.
 """
 
 from __future__ import annotations

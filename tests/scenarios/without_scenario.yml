@@ -74,7 +74,7 @@
     - pki.cert_not_yet_valid
     - pki.cert_untrusted
     - rbac.bootstrap_rules_missing
-- reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
+- reason: A torn power cut has left it, and it was repaired there (docs/development/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent
 - reason: Reported only, from one value that the probe reads; unit tests judge it.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # Run discovery and the sections, each under its own time limit, so that a hung one costs no more than that (see
-# docs/architecture.md).
+# docs/development/architecture.md).
 
 # kr_descend TOP PIDS: print the descendants of TOP, except PIDS and theirs. A process may end during the listing: cat
 # then carries on, whereas awk would stop at the missing file.

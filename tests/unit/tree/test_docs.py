@@ -22,10 +22,9 @@ from kuberevive.commands import UsageError, named
 
 ROOT = Path(__file__).resolve().parents[3]
 RUNBOOKS = sorted((ROOT / "docs" / "runbooks").glob("*.md"))
-_FOR_DEVELOPERS = ("architecture.md", "adding-a-fault.md", "lab.md")
 USER_PAGES = [
     ROOT / "README.md",
-    *(path for path in sorted((ROOT / "docs").rglob("*.md")) if path.name not in _FOR_DEVELOPERS),
+    *(path for path in sorted((ROOT / "docs").rglob("*.md")) if path.parent.name != "development"),
     *sorted(ROOT.glob("roles/*/README.md")),
     *sorted(ROOT.glob("extras/*/README.md")),
 ]
@@ -135,7 +134,8 @@ def test_a_wrong_example_is_noticed(text: str) -> None:
 
 def test_every_page_is_in_the_readme_and_in_the_navigation() -> None:
     readme, site = ((ROOT / name).read_text(encoding="utf-8") for name in ("README.md", "extras/site/mkdocs.yml"))
-    pages = sorted(path.name for path in (ROOT / "docs").glob("*.md"))
+    paths = [*ROOT.glob("docs/*.md"), *ROOT.glob("docs/development/*.md")]
+    pages = sorted(str(path.relative_to(ROOT / "docs")) for path in paths)
     assert [name for name in pages if f"(docs/{name}" not in readme or f"- {name}" not in site] == []
 
 
@@ -204,7 +204,7 @@ def test_the_figures_of_the_series_are_those_of_the_recorded_runs() -> None:
     shop = _first_tries("applications.csv")
     causes = [row for row in _first_tries("causes.csv") if not row["repairable"]]
     of_shop, of_causes = (Counter(key for row in rows for key in row if row[key] == "True") for rows in (shop, causes))
-    page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "development" / "testing.md").read_text(encoding="utf-8")
     assert f"Of {len(shop)} outages, {of_shop['named']} got their cause" in page
     assert f"served again after {of_shop['serves']}. None was" in page
     assert of_shop["called_healthy"] == of_shop["second_writer"] == sum(int(row["lost_lines"]) for row in shop) == 0
@@ -216,7 +216,7 @@ def test_the_figures_of_the_labelled_outages_are_those_of_their_first_tries() ->
     rows = [row for row in _first_tries("causes.csv") if row["repairable"]]
     counts = Counter(key for row in rows for key in row if row[key] == "True")
     wrong = sum(bool(row["wrong_repairs"]) for row in rows)
-    page = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs" / "development" / "testing.md").read_text(encoding="utf-8")
     readme = (ROOT / "README.md").read_text(encoding="utf-8")
     assert f"Of {len(rows)} outages, {counts['named']} got their cause, and {counts['called_healthy']} were" in page
     recovered = f"could repair {counts['repairable']}, and {counts['recovered']} of these recovered"
