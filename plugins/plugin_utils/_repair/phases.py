@@ -157,6 +157,16 @@ _TABLE = (
         is_repeatable=True,
         starts_kubelets=True,
     ),
+    Phase(
+        "upgrade",
+        "Finish an upgrade that has stopped, one control plane node at a time",
+        "apiserver",
+        "upgrade",
+        tag="upgrade",
+        codes=("kubelet.upgrade_", "kubelet.manifests_outdated"),
+        is_serial=True,
+        is_of_masters=True,
+    ),
 )
 PHASE = {phase.name: phase for phase in _TABLE}
 PHASES = tuple(PHASE)

@@ -16,7 +16,7 @@ KR_PROCESSES=
 kr_processes() {
   local names programs cgroups line words
   names='etcd|kube-apiserver|kube-controller|kube-scheduler|kubelet|dockerd|containerd|crio|cri-dockerd'
-  names="$names|k3s|k3s-server|k3s-agent|rke2|k0s|kubelite"
+  names="$names|k3s|k3s-server|k3s-agent|rke2|k0s|kubelite|kubeadm"
   KR_PROCESSES=$(grep -xE "$names" /dev/null /proc/[0-9]*/comm 2>/dev/null)$NL
   programs='' cgroups=''
   for line in $KR_PROCESSES; do

@@ -10,7 +10,7 @@ KR_SERVING='?includeObject=Object&fieldSelector=spec.signerName%3Dkubernetes.io%
 #   lease       NAMESPACE NAME HOLDER RENEWED, and for an election ACQUIRED TRANSITIONS CREATED (- if not said)
 #   node        NAME STATUS ROLES [INTERNAL-IP [EXTERNAL-IP]] VERSION
 #   ready       of a whole Node: @ready, NAME, STATUS, REASON, SINCE, MESSAGE, tabs between
-#   Deployment, DaemonSet   KIND NAME READY WANTED
+#   Deployment, DaemonSet   KIND NAME READY WANTED, and for kube-proxy the TAG of its image
 #   daemonsets, replicasets, statefulsets   lacking NAMESPACE/KIND/NAME for each one that has too few pods
 #   pod         NAME STATUS
 #   bound       of a pod: pod (and terminating) NODE NAMESPACE/NAME
@@ -176,7 +176,10 @@ KR_ROWS='
   kind == "doomed" { doomed() }
   kind == "request" { request() }
   kind == "Deployment" && cells() && split(cell[2], of, "/") == 2 { print kind, cell[1], of[1], of[2] }
-  kind == "DaemonSet" && cells() { print kind, cell[1], cell[4], cell[2] }
+  kind == "DaemonSet" && cells() {
+    tag = cell[1] == "kube-proxy" && match($0, /kube-proxy:v[0-9.]+/) ? " " substr($0, RSTART + 11, RLENGTH - 11) : ""
+    print kind, cell[1], cell[4], cell[2] tag
+  }
   kind ~ /^(daemon|replica|stateful)sets$/ && cells() { lacking() }
   kind == "pod" && cells() > 2 { print cell[1], cell[3] }
   kind == "bound" && cells() { bound() }

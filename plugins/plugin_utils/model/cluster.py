@@ -46,6 +46,7 @@ from .._inspect.rbac.rbac import RbacFacts
 from .._inspect.runtime.layers import ImageDamage
 from .._inspect.runtime.runtime import RuntimeFacts
 from .._inspect.site_checks.site import SiteResult
+from .._inspect.upgrade.upgrade import UpgradeFacts
 from .._inspect.volumes.volume_state import VolumeState
 from ..codec import OPTIONAL
 
@@ -126,6 +127,8 @@ class Node:
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
     # The containers of its applications; only read while the API cannot tell which workloads run.
     containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
+    # The versions of its programs, and kubeadm's directories; only read if there are signs of an upgrade.
+    upgrade: UpgradeFacts | None = field(default=None, metadata=OPTIONAL)
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

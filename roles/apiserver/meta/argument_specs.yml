@@ -106,6 +106,13 @@ argument_specs:
           - Paths on a node. Set one for a host only if the path that was found is wrong.
           - 'Default: read from each node.'
         type: raw
+  upgrade:
+    short_description: Finish an upgrade that has stopped
+    author: The Kuberevive engineers
+    description:
+      - Inspects the control plane nodes, and with consent lets kubeadm go on with an upgrade that has stopped.
+        Run it on one node at a time.
+    options: {}
   encryption:
     short_description: Install the encryption configuration that decrypts the records in etcd
     author: The Kuberevive engineers

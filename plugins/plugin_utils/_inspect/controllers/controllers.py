@@ -7,6 +7,7 @@ from collections.abc import Collection
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 
+from ...codec import OPTIONAL
 from ..edits.ending import Ending, ending_of
 from ..host.units import Unit, unit_of
 from ..kubelet.csr import ServingRequest, read_requests
@@ -126,6 +127,8 @@ class Workload:
     # pods
     ready: int
     wanted: int
+    # of its image; only reported for kube-proxy
+    tag: str = field(default="", metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -339,9 +342,9 @@ def _workloads(lists: list[Listed]) -> tuple[Workload, ...] | None:
         return None
     rows = [line.split() for each in lists for line in each.lines]
     return tuple(
-        Workload(row[0], row[1], int(row[2]), int(row[3]))
+        Workload(row[0], row[1], int(row[2]), int(row[3]), "".join(row[4:]))
         for row in rows
-        if len(row) == 4 and row[2].isdigit() and row[3].isdigit()
+        if len(row) in (4, 5) and row[2].isdigit() and row[3].isdigit()
     )
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 import yaml
 
+from ...codec import OPTIONAL
 from ..edits.ending import Ending, ending_of
 from ..excerpt import excerpt
 from ..host.units import enablement
@@ -31,6 +32,7 @@ from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
 from ..text.logs import lines
 from ..text.paths import is_inside
 from ..text.yaml_text import first_yaml
+from ..upgrade.upgrade import UpgradeSigns, parse_signs
 from .earlier_node_names import NODE_PREFIX, older_names
 from .kubelet_state import Checkpoint, checkpoints
 from .static_pods import StaticPod, static_pods
@@ -178,6 +180,7 @@ class KubeletFacts:
     churn: Churn | None = None
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
+    upgrade: UpgradeSigns = field(default_factory=UpgradeSigns, metadata=OPTIONAL)
 
     @property
     def healthy(self) -> bool:
@@ -280,6 +283,7 @@ def _running(section: Section) -> KubeletFacts:
         churn=parse_churn(section),
         needs=needs,
         ending=ending_of(section, "journal", is_unit=True),
+        upgrade=parse_signs(section),
     )
 
 

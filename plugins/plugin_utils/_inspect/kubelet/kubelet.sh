@@ -319,5 +319,6 @@ kr_section_kubelet() {
   kr_kubelet_pods /var/log/pods
   kr_pod_needs
   kr_churn
+  kr_upgrade_signs
   kr_kubelet_version
 }

@@ -1,0 +1,41 @@
+"""Whether the facts of the inspection hint at an upgrade, and where kubeadm is at work. Pure."""
+
+from __future__ import annotations
+
+from ..._inspect.text.versions import numbers_of
+from ..._inspect.upgrade.upgrade import KUBELET_BACKUP, UpgradeSigns
+from ...model import Cluster, Node, once
+from ..views.leases import kubelet_version
+from ..views.static_pods import versions
+
+__all__ = ["at_work", "has_signs", "signs_of"]
+
+
+def signs_of(node: Node) -> UpgradeSigns:
+    """Return the node's signs of an upgrade; none if its kubelet was not inspected."""
+    return node.kubelet.upgrade if node.kubelet is not None else UpgradeSigns()
+
+
+@once
+def at_work(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the nodes that kubeadm, or the installer that calls it, is upgrading right now."""
+    return tuple(node for node in cluster.nodes if signs_of(node).pid or (node.upgrade and node.upgrade.installer_runs))
+
+
+@once
+def has_signs(cluster: Cluster) -> bool:
+    """Tell whether an upgrade may be under way, or may have stopped. The directories of a finished one are no sign."""
+    newest = [name for master in cluster.masters if (name := signs_of(master).newest)]
+    if any(signs_of(node).pid for node in cluster.nodes):
+        return True
+    if not newest:
+        return False
+    if not all(name.startswith(KUBELET_BACKUP) for name in newest):
+        return True
+    found = {version for master in cluster.masters for version in versions(master).values()}
+    found |= {numbers_of(kubelet_version(node, cluster)) for node in cluster.nodes}
+    for master in cluster.masters:
+        workloads = master.controllers.workloads if master.controllers is not None else None
+        found |= {numbers_of(workload.tag) for workload in workloads or ()}
+    is_lost = any(master.kubelet is not None and len(versions(master)) < 3 for master in cluster.masters)
+    return is_lost or len(found - {()}) > 1
