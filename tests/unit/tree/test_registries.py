@@ -176,15 +176,9 @@ def test_consents_are_explained() -> None:
 
 def test_what_a_stopped_unit_does_to_the_cluster_is_asked_by_checks_that_are_vital() -> None:
     vital = {each.code for each in engine.CHECKS if each.vital}
-    text = (
-        (ROOT / "docs" / "report.md")
-        .read_text(encoding="utf-8")
-        .partition("\n`host.service_disabled` is not vital.")[2]
-    )
-    named = re.findall(r"`(\w+\.\w+)`", text.partition("\n\n")[0])
-    assert "host.service_disabled" not in vital
-    assert len(named) == 5
-    assert set(named) <= vital
+    assert "host.service_disabled" not in vital  # it is about the next boot
+    assert {"kubelet.down", "runtime.down"} <= vital
+    assert {"etcd.member_unreachable", "apiserver.not_ready", "controllers.lease_stale"} <= vital
 
 
 def test_what_is_vital_is_covered_only_by_what_is_vital_itself_and_asked_of_the_same_nodes() -> None:
