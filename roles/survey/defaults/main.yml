@@ -10,7 +10,7 @@ kuberevive_evidence: true # noqa: var-naming[no-role-prefix]
 kuberevive_save_evidence: false # noqa: var-naming[no-role-prefix]
 # Seconds to wait after repairs for the control plane to work.
 kuberevive_settle_seconds: 240 # noqa: var-naming[no-role-prefix]
-# All time limits are multiplied by this whole number, for slow disks, links and API servers; see docs/limits.md.
+# All time limits are multiplied by this whole number, for slow disks, links and API servers; see docs/clusters.md.
 kuberevive_time_factor: 1 # noqa: var-naming[no-role-prefix]
 # Path of an etcd snapshot of the last ten minutes on a control plane node. A repair that needs one takes it instead of a new one.
 kuberevive_fresh_snapshot: "" # noqa: var-naming[no-role-prefix]
