@@ -18,17 +18,20 @@ from kr_lab.ballast_objects import fill_objects
 from kr_lab.base import import_images
 from kr_lab.build import ensure_profile
 from kr_lab.control import control
+from kr_lab.cuts import ORIGIN, keep_cuts, kept_cuts, subnet_of_cuts
 from kr_lab.encryption import PROVIDERS
 from kr_lab.health import missing_for_health, readyz, wait_healthy
 from kr_lab.host import LabError, say
 from kr_lab.inventory import USERS, inventory, ssh_argv
 from kr_lab.layouts import LAYOUTS
-from kr_lab.lifecycle import down_all, down_by_name, up
+from kr_lab.lifecycle import down, down_all, down_by_name, up, up_from_cut
 from kr_lab.node import is_on
 from kr_lab.objects import default_objects, render
 from kr_lab.power import cut, fsck, start
 from kr_lab.state import Lab, Node, all_labs, load
+from kr_lab.store import open_store
 from kr_lab.units import CONTROL_PLANES
+from kr_lab.upgrade import TARGET, Upgrade, held_at, play
 from kr_lab.workload import snapshot_data
 
 __all__ = ["main", "parser"]
@@ -41,7 +44,10 @@ def _up(options: _Options) -> int:
     masters = usual_masters if options.masters is None else options.masters
     workers = usual_workers if options.workers is None else options.workers
     what = (options.profile, masters, workers, options.encryption, options.control_plane)
-    lab = up(options.name, *what, options.layout, options.vm)
+    if options.cut is None:
+        lab = up(options.name, *what, options.layout, options.vm)
+    else:
+        lab = up_from_cut(options.name, masters, options.cut)
     say(f"log in with 'lab ssh m1 --name {lab.name}', look with 'lab status', take it down with 'lab down'")
     return 0
 
@@ -171,6 +177,36 @@ def _start(options: _Options) -> int:
     return 0
 
 
+def _upgrade(options: _Options) -> int:
+    lab = load(options.name)
+    if bool(options.hold_at) != bool(options.command):
+        raise LabError("--hold-at and a command behind '--' go together")
+    upgrade = Upgrade(options.to, options.node, options.cut_at, options.kill_at, options.sync, options.late_kubeadm)
+    if not options.hold_at:
+        play(lab, upgrade)
+        return 0
+    with held_at(lab, upgrade, options.hold_at) as rest:
+        rc = _run_attached(options.command)
+        list(rest)
+    return rc
+
+
+def _cuts(options: _Options) -> int:
+    open_store()
+    if options.record:
+        if any(lab.name == options.name for lab in all_labs()):
+            raise LabError(f"lab '{options.name}' is up, and the cuts need a new one: choose another --name")
+        lab = up(options.name, ORIGIN, options.masters, 0, subnet=subnet_of_cuts(options.masters))
+        keep_cuts(lab, TARGET)
+        down(lab)
+    cuts = kept_cuts(options.masters)
+    for kept in cuts.cuts:
+        print(f"{kept.number}\t{cuts.title(kept)}")
+        print(f"\tlines: at once {kept.at_once}, synced {kept.synced}")
+        print("".join(f"\t{change}\n" for change in kept.changes), end="")
+    return 0
+
+
 def _snapshot(options: _Options) -> int:
     print(json.dumps(snapshot_data(load(options.name)), indent=1))
     return 0
@@ -238,6 +274,21 @@ def _add_power(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     one.add_argument("node", metavar="NODE")
 
 
+def _add_upgrades(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
+    one = _add(commands, "upgrade", _upgrade, "upgrade with kubeadm; LINE is words of a progress line, or WORDS#2")
+    one.add_argument("--to", default=TARGET, metavar="PROFILE", help="default: %(default)s")
+    one.add_argument("--node", default="m1", help="whose kubeadm prints LINE (default: %(default)s)")
+    stop = one.add_mutually_exclusive_group()
+    stop.add_argument("--cut-at", default="", metavar="LINE", help="cut the power of all nodes there")
+    stop.add_argument("--kill-at", default="", metavar="LINE", help="kill kubeadm there")
+    stop.add_argument("--hold-at", default="", metavar="LINE", help="run the command behind -- here, then go on")
+    one.add_argument("--sync", action="store_true", help="before the cut, let kubeadm's files reach the disk")
+    one.add_argument("--late-kubeadm", action="store_true", help="a node gets the new kubeadm only at its turn")
+    one = _add(commands, "cuts", _cuts, "list the kept cuts of an upgrade, from which 'up --cut' starts")
+    one.add_argument("--masters", type=int, default=3)
+    one.add_argument("--record", action="store_true", help=f"first upgrade a new lab from {ORIGIN} to {TARGET}")
+
+
 def _seconds(text: str) -> int:
     if not text.isdecimal():
         raise argparse.ArgumentTypeError(f"{text!r} is no number of seconds")
@@ -265,6 +316,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("--control-plane", choices=CONTROL_PLANES, default="pods", help="static pods, or systemd units")
     one.add_argument("--layout", choices=LAYOUTS, default="kubeadm", help="the installer that it looks like")
     one.add_argument("--vm", nargs="+", default=[], metavar="NODE", help="virtual machines, with their own kernel")
+    one.add_argument("--cut", type=int, metavar="N", help="instead, start from that cut of 'lab cuts --masters …'")
     one = _add(commands, "control", _control, "switch on a machine beside the cluster that jobs can run on: c1")
     one.add_argument("--reaches", nargs="+", default=[], metavar="LAB", help="other labs that it reaches as well")
     _add(commands, "list", _list, "the labs of this machine")
@@ -283,6 +335,7 @@ def parser() -> argparse.ArgumentParser:
     one.add_argument("fault")
     one.add_argument("--on", nargs="+", metavar="NODE", help="other nodes than the fault's own choice")
     _add_power(commands)
+    _add_upgrades(commands)
     one = _add(commands, "import-images", _import_images, "give a node the images of its profile again")
     one.add_argument("node", metavar="NODE")
     _add(commands, "snapshot-data", _snapshot, "UIDs and content hashes of the workload, as JSON")
@@ -329,7 +382,7 @@ def main(arguments: Sequence[str]) -> int:
     own, command = split_command(arguments)
     options = parser().parse_args(own)
     options.command = command
-    if command and options.action not in (_exec, _ssh, _kubectl):
+    if command and options.action not in (_exec, _ssh, _kubectl, _upgrade):
         parser().error(f"'{own[0]}' takes no command behind '--'")
     os.environ.setdefault("LC_ALL", "C.UTF-8")
     try:

@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from kr_lab.build import ensure_profile
 from kr_lab.host import LAB_DIR, LabError, each, say
 from kr_lab.node import halt, install_on, is_on, node_sh
 from kr_lab.pki import expire
 from kr_lab.power import cut, start
 from kr_lab.qemu import dead_battery
 from kr_lab.state import Lab, Node
+from kr_lab.upgrade import Upgrade, install_package, play
 
 __all__ = ["Fault", "Step", "catalogue", "find", "inject", "read_fault"]
 
 _SH_SECONDS = 720  # a fault may write 2 GiB to etcd, on a machine that runs other labs
 _FOLDER = LAB_DIR / "faults"
 _PLACES = (LAB_DIR / "places.sh").read_text(encoding="utf-8")
-_VERBS = ("sh", "expire", "copy", "install", "power", "fault")
+_VERBS = ("sh", "expire", "copy", "install", "package", "upgrade", "power", "fault")
 _POWER = ("cut", "off", "on", "reboot", "battery")
 
 
@@ -56,6 +59,11 @@ def _read_step(name: str, raw: dict[str, Any]) -> Step:
     verb = verbs[0]
     if verb == "power" and raw["power"] not in _POWER:
         raise LabError(f"lab/faults/{name}.yml: power is one of {', '.join(_POWER)}, not '{raw['power']}'")
+    if verb == "package" and not re.fullmatch(r"[\w-]+ of \S+", str(raw[verb])):
+        raise LabError(f"lab/faults/{name}.yml: a package is 'PROGRAM of PROFILE', not '{raw[verb]}'")
+    options = [option.name for option in fields(Upgrade)]
+    if verb == "upgrade" and (not isinstance(raw[verb], dict) or set(raw[verb]) - set(options)):
+        raise LabError(f"lab/faults/{name}.yml: an upgrade is a mapping with some of {', '.join(options)}")
     return Step(verb, raw[verb], str(raw.get("at", "nodes")), tuple(raw.get("nodes", ())), float(raw.get("left", 0)))
 
 
@@ -114,6 +122,12 @@ def _apply_step(lab: Lab, step: Step, nodes: tuple[Node, ...], live: list[Node])
     elif step.verb == "install":
         for node in nodes:
             install_on(lab, node, str(step.what))
+    elif step.verb == "package":
+        program, _, profile = str(step.what).split()
+        for node in nodes:
+            install_package(lab, node, program, ensure_profile(profile))
+    elif step.verb == "upgrade":
+        play(lab, Upgrade(**step.what))
     elif step.verb == "power":
         _power(lab, str(step.what), live)
     else:

@@ -13,6 +13,7 @@ from pathlib import Path
 from kr_lab import faults, podman, qemu
 from kr_lab.base import prepare_base
 from kr_lab.build import ensure_profile
+from kr_lab.cuts import copy_cut, kept_cuts, subnet_of_cuts
 from kr_lab.encryption import check_provider
 from kr_lab.golden import all_indexes, copy_golden, golden_indexes, has_golden, make_golden
 from kr_lab.health import wait_healthy, wait_working
@@ -38,7 +39,7 @@ from kr_lab.store import STORE, attach, close_store, is_mounted, open_store
 from kr_lab.units import check_control_plane
 from kr_lab.virtual_disk import check_virtual
 
-__all__ = ["down", "down_all", "down_by_name", "up"]
+__all__ = ["down", "down_all", "down_by_name", "up", "up_from_cut"]
 
 
 def up(
@@ -50,6 +51,7 @@ def up(
     control_plane: str = "pods",
     layout: str = "kubeadm",
     virtual: Collection[str] = (),
+    subnet: int | None = None,
 ) -> Lab:
     """Start a healthy lab as a copy of the golden cluster, which is built first if missing. Reuse an existing lab."""
     check_name(name)
@@ -83,7 +85,8 @@ def up(
         kubectl = str(profile.bins["kubectl"])
         what = (profile.name, profile.kubernetes, profile.runtime)
         lab = Lab(name, *what, kubectl, 0, masters, workers, encryption, control_plane, layout, machines)
-        lab = replace(lab, index=free_index(golden_indexes(profile, lab), all_indexes()))
+        index = free_index(golden_indexes(profile, lab), all_indexes()) if subnet is None else _vacant(subnet)
+        lab = replace(lab, index=index)
         lab.save()
     (lab.home / "cp").mkdir(mode=0o700, exist_ok=True)
     if not has_golden(profile, lab):
@@ -100,13 +103,46 @@ def up(
     return lab
 
 
-def _switch_on(lab: Lab) -> None:
+def up_from_cut(name: str, masters: int, number: int) -> Lab:
+    """Start a lab from a kept cut of an upgrade. Only its sshd is waited for: the cluster may be broken."""
+    check_name(name)
+    open_store()
+    raise_inotify_limit()
+    cuts = kept_cuts(masters)
+    cut = cuts.pick(number)
+    profile = ensure_profile(cuts.profile)
+    with lock("names"):
+        if any(lab.name == name for lab in all_labs()):
+            raise LabError(f"lab '{name}' is up: take it down first ('lab down --name {name}')")
+        what = (profile.name, profile.kubernetes, profile.runtime, str(profile.bins["kubectl"]))
+        lab = Lab(name, *what, _vacant(subnet_of_cuts(masters)), masters, cuts.workers)
+        lab.save()
+    (lab.home / "cp").mkdir(mode=0o700)
+    with step(f"lab '{name}' started from cut {number} ({cuts.title(cut)})"):
+        copy_cut(lab, cut)
+        _boot(lab)
+    (lab.home / "ready").touch()
+    return lab
+
+
+def _vacant(subnet: int) -> int:
+    for lab in all_labs():
+        if lab.index == subnet:
+            raise LabError(f"lab '{lab.name}' has the subnet 10.77.{subnet}.0/24 of these cuts: wait until it is down")
+    return subnet
+
+
+def _boot(lab: Lab) -> None:
     for node in lab.cluster:
         attach(lab.disk(node), lab.root(node))
     write_known_hosts(lab)
     (lab.home / "inventory.yml").write_text(inventory(lab, "root"), encoding="utf-8")
-    since = time.time()
     start(lab, lab.cluster)
+
+
+def _switch_on(lab: Lab) -> None:
+    since = time.time()
+    _boot(lab)
     wait_healthy(lab, since)
     if layout_of(lab.layout).needs_services and lab.runtime == "docker":
         faults.inject(lab, faults.find("addon.installed"))

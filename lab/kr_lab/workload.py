@@ -11,7 +11,7 @@ from kr_lab.cluster import kubectl
 from kr_lab.host import LAB_DIR, LabError
 from kr_lab.state import Lab
 
-__all__ = ["NAMESPACES", "apply_workload", "fingerprint", "snapshot_data"]
+__all__ = ["NAMESPACES", "apply_workload", "fingerprint", "snapshot_data", "snapshot_secrets"]
 
 NAMESPACES = ("shop", "bank")
 _KINDS = "secrets,configmaps,services,deployments.apps"
@@ -50,6 +50,17 @@ def snapshot_data(lab: Lab) -> dict[str, dict[str, str]]:
         for item in items:
             snapshot[f"{item['kind']}/{space}/{item['metadata']['name']}"] = fingerprint(item)
     return dict(sorted(snapshot.items()))
+
+
+def snapshot_secrets(lab: Lab) -> dict[str, dict[str, str]]:
+    """Map ``namespace/name`` to the fingerprint of each Secret of the cluster, except those that expire."""
+    secrets = {}
+    for item in _read(lab, "secrets", "-A")["items"]:
+        name = f"{item['metadata']['namespace']}/{item['metadata']['name']}"
+        # kubeadm-certs belongs to a bootstrap token, and goes with it.
+        if item["type"] != "bootstrap.kubernetes.io/token" and name != "kube-system/kubeadm-certs":
+            secrets[name] = fingerprint(item)
+    return secrets
 
 
 def _read(lab: Lab, *arguments: str, seconds: float = 60) -> Any:

@@ -7,7 +7,7 @@ components:
   - containerd-2.3.7
   - coredns-1.14.2
   - xtables-1.8.9
-  - pause-1
+  - pause-2
   - web-1
 node: [kubeadm, kubectl, kubelet, containerd, containerd-shim-runc-v2, ctr, etcdctl, etcdutl]
 apt: []

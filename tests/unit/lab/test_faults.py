@@ -17,6 +17,7 @@ CATALOGUE = {fault.name: fault for fault in faults.catalogue()}
 LAYERS = {"host", "runtime", "pki", "kubelet", "etcd", "apiserver", "rbac", "controllers", "network", "incident"}
 LAYERS |= {"boot", "addon", "node", "workload"}  # as the codes of their findings begin
 LAYERS |= {"shop"}  # changes of the shop that prepare a fault
+LAYERS |= {"upgrade"}  # what a real upgrade with kubeadm leaves
 
 
 @for_each(sorted(CATALOGUE))

@@ -1,0 +1,4 @@
+---
+kind: c
+images:
+  pause: [pause]
