@@ -32,6 +32,7 @@ from .host.witness import cause_in_kernel
 from .logs.following import with_error_causes
 from .settings.wrong_settings import CODE as WRONG_SETTING
 from .settings.wrong_settings import is_explained
+from .upgrade.dropped_edits import OF_KUBELET, OF_MANIFESTS, edits_behind
 from .views.etcd_unused import places, runs_elsewhere
 from .views.etcd_volume import unmounted
 from .views.rbac import forbids_probes, started_empty
@@ -94,7 +95,7 @@ def link(
 
     def cause_of(f: Finding) -> str:
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
-        found = f.cause or _hidden_store(f, first, cluster)
+        found = f.cause or _hidden_store(f, first, cluster) or _dropped_edit(f, first, cluster)
         found = found or _of_its_pods(f, claimed) or _taken_resource(f, blocked, cluster)
         found = found or _wrong_setting(f, first, cluster)
         found = found or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
@@ -117,6 +118,13 @@ def _wrong_setting(finding: Finding, first: dict[tuple[str, str, str], str], clu
     """Return the id of the finding about the setting at which this finding's error points, or ""."""
     cause = first.get((WRONG_SETTING, "same", finding.host), "")
     return cause if cause and is_explained(finding, cluster) else ""
+
+
+def _dropped_edit(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:
+    """Return the id of the finding about an edit that an upgrade has dropped, if that explains this finding, or ""."""
+    causes = {code: first.get((code, "same", finding.host), "") for code in (OF_MANIFESTS, OF_KUBELET)}
+    behind = edits_behind(finding, cluster.node(finding.host), cluster) if any(causes.values()) else ()
+    return next((causes[lost.code] for lost, __ in behind), "")
 
 
 def _hidden_store(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:

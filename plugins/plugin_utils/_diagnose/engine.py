@@ -56,6 +56,7 @@ _ORDER = """
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
     applications.applications applications.jobs applications.deletions
     settings.settings comparisons.stale etcd.retained progress.slowness
+    upgrade.dropped
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]
 

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from decimal import Decimal
 from fnmatch import fnmatchcase
@@ -24,7 +24,7 @@ from .boot.machine import Machine
 from .boot.next_kubelet import kubelet_doubts
 from .boot.unevaluated import unevaluated
 
-__all__ = ["Doubts", "Rejected", "configuration_doubts", "rejected_pods"]
+__all__ = ["Doubts", "Rejected", "configuration_doubts", "rejected_pods", "with_next_files"]
 
 _TAINTS_SINCE = 23  # older kubelets leave taints to the controller manager
 _QUANTITY = re.compile(r"(\d+(?:\.\d+)?(?:[eE][-+]?\d+)?)([numkMGTPE]|[KMGTPE]i)?")
@@ -89,6 +89,30 @@ def configuration_doubts(node: Node, cluster: Cluster, admission: Admission, *, 
     settings = _settings(node, cluster, boot)
     untested = {found.summary for found in unevaluated(settings.machine, settings, ())}
     return Doubts(reasons, is_rejected=not untested.issuperset(reasons))
+
+
+def with_next_files(node: Node, cluster: Cluster, admission: Admission, texts: Mapping[str, str]) -> Admission:
+    """Return the admission for a kubelet whose files get these texts first. More reserves leave its pods less room."""
+    boot, objects = admission.boot, admission.objects
+    if boot is None or node.host is None:
+        return admission
+    files = {path: replace(boot.files[path], content=text) for path, text in texts.items() if path in boot.files}
+    stamps = {path: (max(boot.read_at, int(cluster.now.timestamp())), len(texts[path])) for path in files}
+    changed = replace(boot, files=boot.files | files, stamps=boot.stamps | stamps)
+    # A kubelet that is older than its file still reports the room that it had with the earlier one.
+    if objects is not None and not any(boot.is_newer(path, "kubelet") for path in files):
+        before, after = _settings(node, cluster, boot), _settings(node, cluster, changed)
+        room = dict(objects.allocatable)
+        for resource in room.keys() & {"cpu", "memory", "ephemeral-storage"}:
+            more = _reserved(after, resource) - _reserved(before, resource)
+            room[resource] = f"{max(_amount(room[resource]) - more, Decimal(0)):f}"
+        objects = replace(objects, allocatable=room)
+    return replace(admission, boot=changed, objects=objects)
+
+
+def _reserved(settings: KubeletSettings, resource: str) -> Decimal:
+    keys = (f"kubeReserved.{resource}", f"systemReserved.{resource}", f"evictionHard.{resource}.available")
+    return sum((_amount(settings.value(key)) for key in keys), Decimal(0))
 
 
 def _settings(node: Node, cluster: Cluster, boot: BootFacts) -> KubeletSettings:

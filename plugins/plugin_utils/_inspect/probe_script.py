@@ -68,7 +68,7 @@ _MORE = {
     "pki": ("identity",),
     "proxy_age": ("packets",),
     "held": ("hidden_store",),
-    "kubelet": ("churn", "upgrade_signs"),
+    "kubelet": ("churn", "upgrade_signs", "dropped_files"),
     "etcd": ("etcd_files", "etcd_content", "etcd_unseen"),
     "controllers": ("fields",),
     "next_kubelet": ("boot", "boot_units", "boot_packages", "boot_starts"),

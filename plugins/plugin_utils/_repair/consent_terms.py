@@ -632,6 +632,16 @@ TERMS = {
         loses=("changes that somebody has made inside a layer",),
         stays="pods keep failing with these images",
     ),
+    "upgrade.put_back": Terms(
+        does="put back the edits that kubeadm's upgrade has dropped, as shown, and restart each component",
+        keeps=("all that the upgrade has added to the file, and a copy of the file",),
+        risks=(
+            "an edit comes back that you meant to give up",
+            "on a single control plane node, the API is down while etcd or the API server restarts",
+        ),
+        instead="put back what you need yourself; if you need nothing, touch the file",
+        stays="the component runs without these edits",
+    ),
     "volume.wrong_disk=HOST:VOLUME": Terms(
         does="let pods start although the disk of their volume ({}) is not mounted",
         loses=(

@@ -46,6 +46,7 @@ from .._inspect.rbac.rbac import RbacFacts
 from .._inspect.runtime.layers import ImageDamage
 from .._inspect.runtime.runtime import RuntimeFacts
 from .._inspect.site_checks.site import SiteResult
+from .._inspect.upgrade.dropped_files import Accepted
 from .._inspect.upgrade.upgrade import UpgradeFacts
 from .._inspect.volumes.volume_state import VolumeState
 from ..codec import OPTIONAL
@@ -125,6 +126,8 @@ class Node:
     admission: Admission | None = None
     # What its components wait for; only measured if their slowness would explain a failure.
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
+    # What its programs accept of the edits that an upgrade has dropped; only read if there are any.
+    dropped: Accepted | None = field(default=None, metadata=OPTIONAL)
     # The containers of its applications; only read while the API cannot tell which workloads run.
     containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
     # The versions of its programs, and kubeadm's directories; only read if there are signs of an upgrade.

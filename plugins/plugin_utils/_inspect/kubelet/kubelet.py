@@ -32,6 +32,7 @@ from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
 from ..text.logs import lines
 from ..text.paths import is_inside
 from ..text.yaml_text import first_yaml
+from ..upgrade.dropped_files import ReplacedFile, parse_replaced
 from ..upgrade.upgrade import UpgradeSigns, parse_signs
 from .earlier_node_names import NODE_PREFIX, older_names
 from .kubelet_state import Checkpoint, checkpoints
@@ -178,6 +179,8 @@ class KubeletFacts:
     cgroup_drivers: tuple[str, ...] = ()
     # None unless several pods were started again lately.
     churn: Churn | None = None
+    # The files of which kubeadm has a recent copy, because an upgrade has replaced them.
+    replaced: tuple[ReplacedFile, ...] = field(default=(), metadata=OPTIONAL)
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
     upgrade: UpgradeSigns = field(default_factory=UpgradeSigns, metadata=OPTIONAL)
@@ -281,6 +284,7 @@ def _running(section: Section) -> KubeletFacts:
         has_cgroup_v2=bool(section.value("cgroup_v2")),
         cgroup_drivers=section.all("cgroup_driver"),
         churn=parse_churn(section),
+        replaced=parse_replaced(section),
         needs=needs,
         ending=ending_of(section, "journal", is_unit=True),
         upgrade=parse_signs(section),

@@ -304,6 +304,7 @@ kr_section_kubelet() {
   env=$(kr_kubelet_env)
   kr_val flags_path "$env"
   kr_kubelet_standalone "$env"
+  kr_replaced_files "$env" # first, because the next line may call that file torn
   [ -z "$env" ] || kr_kubelet_flags "$env"
   kr_kubelet_credentials
   kr_kubelet_reports

@@ -7,10 +7,11 @@ due for each such step (admission_read.py), and the step is then planned again.
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ...._diagnose.edits.components import is_running
-from ...._diagnose.readmission import Doubts, configuration_doubts
+from ...._diagnose.readmission import Doubts, configuration_doubts, with_next_files
 from ...._diagnose.views.leases import heartbeats, names_of
 from ...._inspect.kubelet.admission import Admission
 from ....model import Cluster, Node
@@ -88,6 +89,10 @@ def _start_by(kind: StepKind, node: Node, cluster: Cluster, args: Mapping[str, A
     only_starts = kind.starts == "kubelet" and not args.get("etcd_overdue")
     is_rewritten = kind.kind in _REWRITING or any(cluster.would(name, node.name) for name in _REWRITING)
     is_restored = kind.kind in _RESTORING or any(cluster.would(name, node.name) for name in _RESTORING)
+    if (texts := args.get("kubelet_files")) and node.admission is not None:
+        # The step watches the kubelet start with these texts, so only what is known to fail counts.
+        node = replace(node, admission=with_next_files(node, cluster, node.admission, texts))
+        is_rewritten = not _doubts(node, cluster).is_rejected
     doubts = Doubts() if only_starts or is_rewritten else _doubts(node, cluster, restores_files=is_restored)
     return _Start(node, is_running(node, "kubelet"), doubts, is_urgent=kind.holds, can_wait=kind.phase in _WAITING)
 

@@ -19,7 +19,7 @@ from ..put_file.node_files import read_bytes
 from .component_change import ComponentRevert, RevertWay
 from .line_changes import NotApplicable, applied
 
-__all__ = ["change_files"]
+__all__ = ["as_inspected", "change_files"]
 
 _SCRIPTS = "change_files.sh"
 # Path -> text, or None if there is no such file.
@@ -30,7 +30,7 @@ def change_files(
     work: Work, step: Step, of: ComponentRevert, criterion: Criterion, then: Sequence[Act] = ()
 ) -> StepResult:
     """Put one way after the other on trial, until one meets the criterion. `then` follows each change of the files."""
-    texts = {path: _as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
+    texts = {path: as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
     files, lines = _Files(work, step.title, of, texts, _possible(work, of["ways"], texts)), tuple[str, ...]()
     while True:
         act = Act(files.change, files.restore, f"the change of {' and '.join(texts)}")
@@ -104,7 +104,7 @@ def _bytes(text: str) -> bytes:
     return text.encode(errors="surrogateescape")
 
 
-def _as_inspected(work: Work, path: str, checksum: str) -> str:
+def as_inspected(work: Work, path: str, checksum: str) -> str:
     """Fetch the file's text, encrypted in transit; refuse if the file has changed. Non-UTF-8 bytes are preserved."""
     data = read_bytes(work, path, "", secret=True)
     if hashlib.sha256(data).hexdigest() != checksum:
