@@ -63,6 +63,7 @@ plugin_routing:
     kubelet_checkpoint: {redirect: kuberevive.cluster.step}
     kubelet_config: {redirect: kuberevive.cluster.step}
     kubelet_credential: {redirect: kuberevive.cluster.step}
+    kubelet_edits: {redirect: kuberevive.cluster.step}
     kubelet_flags: {redirect: kuberevive.cluster.step}
     kubelet_flags_file: {redirect: kuberevive.cluster.step}
     kubelet_hold: {redirect: kuberevive.cluster.step}
@@ -75,6 +76,7 @@ plugin_routing:
     kubelet_start: {redirect: kuberevive.cluster.step}
     layer_restore: {redirect: kuberevive.cluster.step}
     manifest_copy_remove: {redirect: kuberevive.cluster.step}
+    manifest_edits: {redirect: kuberevive.cluster.step}
     manifest_restore: {redirect: kuberevive.cluster.step}
     module_load: {redirect: kuberevive.cluster.step}
     named_file: {redirect: kuberevive.cluster.step}

@@ -33,8 +33,12 @@ _LETTERS = {"critical": "c", "warning": "w", "info": "i"}
 _UNDO = {"always": "yes", "if_named": "if named", "never": "no", "needless": "not needed"}
 _RESTORE = "etcd_quorum_restore"  # no node can undo it alone, so its kind says "never"; all of them together can
 _RESTORE_LOSES = "all changes since the restore would be lost"
-# The plan of config_revert chooses the phase of the edited component.
-_LATER_PHASES = {"config_revert": ("kubelet", "etcd", "apiserver", "controllers")}
+# The plans of these repairs choose the phase of the edited component.
+_LATER_PHASES = {
+    "config_revert": ("kubelet", "etcd", "apiserver", "controllers"),
+    "manifest_edits": ("apiserver", "controllers"),
+    "kubelet_edits": ("controllers",),
+}
 
 
 def pages() -> dict[Path, str]:

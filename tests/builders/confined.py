@@ -18,7 +18,7 @@ __all__ = ["abroad", "confined", "step", "without_processes"]
 _PLACES = {"/var/lib/kuberevive": "vault", "/run/kuberevive": "run", "/dev/shm/kuberevive": "shm"}
 _ABROAD = re.compile(rf"(?<![\w.-])({'|'.join(_PLACES)})(?![\w.-])")  # behind a directory of the test they are its own
 # The probe, which writes nothing.
-_READERS = "<|! -d |' problem ' |stat -c %Y |kr_host_marks |kr_host_armed |kr_churn_steps "
+_READERS = "<|! -d |' problem ' |stat -c %Y |kr_host_marks |kr_host_armed |kr_churn_steps |kr_replaced_by_runs "
 _READ = re.compile(rf"({_READERS})({'|'.join(_PLACES)})(?![\w.-])")
 
 

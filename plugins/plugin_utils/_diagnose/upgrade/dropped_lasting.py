@@ -61,7 +61,9 @@ def _of_kubelet(edits: Sequence[Edit], node: Node, cluster: Cluster) -> Iterator
 def _names_the_node(edit: Edit, node: Node) -> bool:
     """Tell whether the value would be wrong on another node."""
     text = str(edit.value)
-    addresses = (address for __, address in (node.kubelet.addresses if node.kubelet else ()))
+    addresses = [address for __, address in (node.kubelet.addresses if node.kubelet else ())]
+    if node.apiserver is not None and node.apiserver.address:
+        addresses.append(node.apiserver.address)
     has_address = any(address_pattern(address).search(text.replace("://", " ")) for address in addresses)
     return has_address or node.name in re.split(r"[^\w.-]", text) or edit.path == ("providerID",)
 

@@ -4,21 +4,12 @@
 
 # kr_replaced_copy COPY PATH MODE: report a copy that kubeadm has kept of the file. Add both to KR_REPLACED.
 kr_replaced_copy() {
-  local saved
   [ -f "$1" ] && [ -s "$1" ] && [ -f "$2" ] || return 0
   printf 'val\treplaced\t%s\t%s\n' "$2" "$1"
   kr_guarded "$1" "$3"
   case $KR_REPLACED$NL in
     *"$NL$2$NL"*) ;;
-    *)
-      KR_REPLACED=$KR_REPLACED$NL$2
-      [ "$3" != env ] || kr_guarded "$2" env
-      # A repair saves a file with its time.
-      for saved in /var/lib/kuberevive/*/files"$2"; do
-        [ -f "$saved" ] || continue
-        printf 'val\treplaced_saved\t%s\t%s\n' "$2" "$saved"
-        kr_stat "$saved" data
-      done ;;
+    *) KR_REPLACED=$KR_REPLACED$NL$2; [ "$3" != env ] || kr_guarded "$2" env ;;
   esac
   KR_REPLACED=$KR_REPLACED$NL$1
 }
@@ -36,6 +27,20 @@ kr_replaced_in() {
   kr_replaced_copy "$1/kubeadm-flags.env" "$2" env
 }
 
+# kr_replaced_by_runs RUN-DIRECTORY…: report the checksums that repairs have left at the paths in KR_REPLACED, and the
+# files that they saved before, which have kept their times.
+kr_replaced_by_runs() (
+  IFS=$NL
+  set -f
+  for run in "$@"; do
+    for path in $KR_REPLACED; do
+      [ -f "$run/files$path" ] || continue
+      kr_val replaced_saved "$(stat -L -c %Y "$run/files$path") $path"
+      grep -sF -e "$TAB$path" "$run/written" | sed "s/^/val${TAB}replaced_written$TAB/"
+    done
+  done
+)
+
 # kr_replaced_files FLAGS-FILE: report the copies, the checksums, and the checksums that repairs have left.
 kr_replaced_files() {
   local flags_file directory recent
@@ -51,8 +56,7 @@ kr_replaced_files() {
     recent=${recent#*"$NL"}
   done
   [ -n "$KR_REPLACED" ] || return 0
-  set -- /var/lib/kuberevive/*/written
-  [ ! -f "$1" ] || kr_out replaced_written grep -hsF -e "${KR_REPLACED#"$NL"}" "$@"
+  kr_replaced_by_runs /var/lib/kuberevive/*
   # shellcheck disable=SC2086 # a list of paths
   (IFS=$NL; set -f; kr_out replaced_sums sha256sum $KR_REPLACED)
 }

@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import subprocess
 import time
 from dataclasses import replace
 from hashlib import sha256
@@ -14,7 +15,8 @@ import yaml
 from builders.captured import captured, changed
 from builders.diagnosed import diagnose
 from builders.kubeadm_files import MINORS, edited, written
-from builders.probe_functions import probe_section
+from builders.probe_functions import probe_section, tool
+from builders.sh_files import sh_file
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryption.encryption import (
@@ -30,6 +32,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrad
     Accepted,
     Copy,
     ReplacedFile,
+    parse_accepted,
     parse_replaced,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrade.upgrade import UpgradeSigns
@@ -37,6 +40,8 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import with_repairs
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.upgrade import dropped_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
 HEALTHY = captured("current", "healthy")
 API, CONFIG, ENV = "kube-apiserver", "config.yaml", "kubeadm-flags.env"
@@ -150,14 +155,17 @@ def test_a_flag_whose_file_is_gone_stays_out():
 
 
 def test_anonymous_requests_are_only_closed_again_with_probes_that_pass():
-    probes = dict.fromkeys(("startupProbe", "livenessProbe", "readinessProbe"), {"tcpSocket": {"port": 6443}})
+    probes = {f"{kind}Probe": {"tcpSocket": {"port": 6443}} for kind in ("startup", "liveness", "readiness")}
     assert "--anonymous-auth" in put_back(upgraded(file(API, NEW, edited(OLD, "--anonymous-auth=false", **probes))))
     assert put_back(upgraded(file(API, NEW, edited(OLD, "--anonymous-auth=false")))) == []
 
 
 def test_probes_of_the_insecure_port_stay_out_with_that_port():
     old = written(19, API).replace("--insecure-port=0", "--insecure-port=8080")
-    probe = {**yaml.safe_load(old)["spec"]["containers"][0]["livenessProbe"], "httpGet": {"path": "/healthz", "port": 8080}}
+    probe = {
+        **yaml.safe_load(old)["spec"]["containers"][0]["livenessProbe"],
+        "httpGet": {"path": "/healthz", "port": 8080},
+    }
     cluster = upgraded(file(API, written(20, API), edited(old, "--anonymous-auth=false", livenessProbe=probe)))
     assert ([finding.severity for finding in found(cluster)], put_back(cluster)) == (["warning"], [])
 
@@ -262,7 +270,7 @@ def node(tmp_path):
 
 def inspected(shell, node):
     script = f"""KR_CONF_DIR={node} KR_MANIFESTS={node}/manifests KUBELET_CONFIG=
-        kr_replaced_files ''; kr_guarded {node}/manifests/{API}.yaml component"""
+        kr_replaced_files ''; kr_replaced_by_runs {node}/run; kr_guarded {node}/manifests/{API}.yaml component"""
     return parse_replaced(probe_section(shell, script))
 
 
@@ -270,6 +278,39 @@ def test_an_upgrade_of_long_ago_is_not_read(shell, node):
     assert inspected(shell, node)
     os.utime(node / "tmp/kubeadm-backup-manifests-1", (0, time.time() - 31 * 86400))
     assert inspected(shell, node) == ()
+
+
+def test_the_text_before_a_repair_only_counts_while_the_file_is_as_the_repair_left_it(shell, node):
+    manifest = node / f"manifests/{API}.yaml"
+    saved = node / f"run/files{manifest}"
+    saved.parent.mkdir(parents=True)
+    saved.write_text(NEW)
+    os.utime(saved, (0, UPGRADED))
+    (node / "run/written").write_text(f"{checksum(NEW)}\t{manifest}\n")
+    assert inspected(shell, node)[0].before_repairs == (UPGRADED,)
+    manifest.write_text(edited(NEW, "--v=2"))
+    assert inspected(shell, node)[0].before_repairs == ()
+
+
+def test_the_program_is_asked_about_each_flag_and_its_words_stay_on_the_node(shell, tmp_path):
+    """The errors are those of kube-apiserver 1.34."""
+    program = """case $1:$2 in
+      --help:) echo '--enable-admission-plugins: NodeRestriction, AlwaysPullImages' ;;
+      --version:--gone=*) echo "Error: unknown flag: --gone" >&2 ;;
+      --version:--age=*) echo 'Error: invalid argument "hunter2" for "--age" flag' >&2 ;;
+      --version:*Locked=false) echo 'err="cannot set feature gate Locked to false, feature is locked to true"' >&2 ;;
+      --version:*) echo Kubernetes v1.34.3 ;;
+    esac"""
+    tool(tmp_path / "7", "exe", program)
+    words = ("--v=2", "--gone=1", "--age=hunter2", "--feature-gates=Locked=false", "AlwaysPullImages", "PodPreset")
+    asked, named = [f"{API} {word}" for word in words], [str(tmp_path), f"{tmp_path}/a file"]
+    text = read_script(sh_file("dropped_accepted.sh")).replace("/proc/", f"{tmp_path}/")
+    head = f"""KR_ARG_QUESTIONS='{chr(10).join(asked)}' KR_ARG_NAMED='{chr(10).join(named)}'
+        kr_own_process() {{ echo 7; }}; kr_limit() {{ shift; "$@"; }}; kr_value() {{ echo "@value $1 $2"; }}"""
+    said = subprocess.run([*shell, "-c", f"{head}\n{text}"], capture_output=True, text=True, check=True)
+    verdicts = {asked[1]: "unknown", asked[2]: "invalid", asked[3]: "invalid", asked[5]: "unknown"}
+    assert parse_accepted(asked, named, Answer(0, said.stdout, "").values) == Accepted("", verdicts, (named[1],))
+    assert "hunter2" not in said.stdout + said.stderr
 
 
 def test_a_secret_comes_back_without_being_shown(shell, node, monkeypatch):
