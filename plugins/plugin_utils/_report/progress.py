@@ -12,7 +12,7 @@ _MARGIN = 13  # the longest layer, and a space
 
 def layer_of(kind: str) -> str:
     """Return the layer under which a kind of repair is shown, or "" for an unknown kind."""
-    if kind == "config_revert":  # it runs in the phase of whichever component it repairs
+    if kind in ("config_revert", "manifest_edits"):  # they run in the phase of whichever component they repair
         return "config"
     return KINDS[kind].phase.partition("_")[0] if kind in KINDS else ""
 

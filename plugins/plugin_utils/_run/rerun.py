@@ -116,7 +116,9 @@ def playbook_for(kind: str) -> str:
     """Return the playbook that runs this kind of repair and the fewest others, or "" for an unknown kind."""
     if kind not in KINDS:
         return ""
-    name = "fix-apiserver-probes" if kind == "apiserver_probes" else PHASE[KINDS[kind].phase].playbook
+    # The steps that put edits back may come in any later phase.
+    own = {"apiserver_probes": "fix-apiserver-probes", "manifest_edits": "", "kubelet_edits": ""}
+    name = own.get(kind, PHASE[KINDS[kind].phase].playbook)
     return f"playbooks/{name}.yml" if name else f"playbooks/{_REPAIR}"
 
 

@@ -38,4 +38,4 @@ def _read(work: Reader, known: Known, host: str, question: None) -> Accepted:
     return parse_accepted(asked, named, answer.values) if answer.done else Accepted(answer.late or answer.why)
 
 
-NodeRead("dropped", 6, "what the programs accept of the dropped edits", _due, _read).register()
+NodeRead("dropped", 7, "what the programs accept of the dropped edits", _due, _read).register()

@@ -132,34 +132,45 @@ def _of_file(file: ReplacedFile, kubelet: KubeletFacts) -> Dropped | None:
     upgrade has seen what it lacks; a repair does not count.
     """
     component = _component(file.path)
-    # The times of the text that has followed the copy; none if they are not known.
-    later: tuple[int, ...] = (file.modified, *file.before_repairs)
-    for copy in _earlier_copies(file, component):
-        if later and not _is_as_written(later, copy):
-            return None
+    copies = _earlier_copies(file, component)
+    upgraded = _as_upgraded(file, copies[0]) if copies else ""
+    if not upgraded:
+        return None
+    for copy, before in zip(copies, (*copies[1:], None), strict=True):
         try:
             is_untouched = component != KUBELET and _is_untouched(copy, component, kubelet.replaced)
-            edits = edits_between(file.path, copy.text, file.text, is_untouched=is_untouched)
+            edits = _still_lacking(
+                file, upgraded, edits_between(file.path, copy.text, upgraded, is_untouched=is_untouched)
+            )
         except ValueError:  # a power cut may have damaged the copy; other checks report a damaged file
-            later = ()
             continue
         edits = tuple(edit for edit in edits if edit.path != ("cgroupDriver",) or _needs_driver(kubelet, edit.value))
         if edits:
             return Dropped(component, file, copy, edits)
-        if component != KUBELET:
-            later = (copy.modified,)
-        elif copy.sha256 == file.sha256:  # a copy of these files has not kept their time
-            later = ()
+        if component == KUBELET:  # a copy of these files has not kept their time
+            was_edited = copy.text != upgraded
         else:
-            return None
+            was_edited = before is not None and copy.modified > before.replaced + _AT_ONCE
+        if was_edited:
+            break
     return None
 
 
-def _is_as_written(times: tuple[int, ...], copy: Copy) -> bool:
-    """Tell whether the upgrade that has left the copy wrote the file's text, or the text that a repair has found."""
-    modified, before_repairs = times[0], times[1:]
+def _as_upgraded(file: ReplacedFile, copy: Copy) -> str:
+    """Return the text that the upgrade with this copy has written, or "" if a person has changed the file since."""
     end = copy.replaced + _AT_ONCE
-    return modified <= end or any(end - _LONGEST_UPGRADE <= time <= end for time in before_repairs)
+    if file.modified <= end:
+        return file.text
+    return next((saved.content for saved in file.before_repairs if end - _LONGEST_UPGRADE <= saved.mtime <= end), "")
+
+
+def _still_lacking(file: ReplacedFile, upgraded: str, edits: tuple[Edit, ...]) -> tuple[Edit, ...]:
+    """Leave out the edits about which a repair has decided since, such as an address that has moved."""
+    if upgraded == file.text:
+        return edits
+    changed = (*edits_between(file.path, file.text, upgraded), *edits_between(file.path, upgraded, file.text))
+    decided = {(edit.kind, edit.path[0]) for edit in changed}
+    return tuple(edit for edit in edits if (edit.kind, edit.path[0]) not in decided)
 
 
 def _earlier_copies(file: ReplacedFile, component: str) -> list[Copy]:

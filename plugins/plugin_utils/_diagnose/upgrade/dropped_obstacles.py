@@ -21,7 +21,7 @@ from .hand_edits import Edit, version_of
 
 __all__ = ["Obstacle", "named_paths", "obstacles", "questions", "restorable"]
 
-_PATH = re.compile(r"(?:^|[=,:])(/[^=,:\s]+)")
+_PATH = re.compile(r"(?:^|[=,:])(/(?!/)[^=,:\s]+)")  # but no URL
 # The flags and settings whose files the program creates, or does without.
 _NEEDS_NO_FILE = re.compile(r"log|dir|path|socket|prefix|endpoint|cgroup", re.IGNORECASE)
 _WITHOUT_INSECURE_PORT = (1, 20)  # until 1.23, the flag is still parsed

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ..records import Section, to_int
+from ..records import FileFact, Section
 
 __all__ = ["Accepted", "Copy", "ReplacedFile", "parse_accepted", "parse_replaced"]
 
@@ -32,8 +32,8 @@ class ReplacedFile:
     sha256: str
     modified: int
     copies: tuple[Copy, ...]
-    # If a repair has written the present content: when the texts that repairs have replaced were written.
-    before_repairs: tuple[int, ...] = ()
+    # If a repair has written the present content: the files that repairs have replaced, without secrets.
+    before_repairs: tuple[FileFact, ...] = field(default=(), repr=False)
     # Without secrets.
     text: str = field(default="", repr=False)
 
@@ -58,15 +58,15 @@ def parse_replaced(section: Section) -> tuple[ReplacedFile, ...]:
         copy, directory = section.file(place), section.file(place.rpartition("/")[0])
         if copy.content and place in sums and directory.mtime:
             copies.setdefault(path, []).append(Copy(place, sums[place], copy.mtime, directory.mtime, copy.content))
-    saved = [row.partition(" ")[::2] for row in section.all("replaced_saved")]
+    saved = [row.partition("\t")[::2] for row in section.all("replaced_saved")]
     found = []
     for path, own in copies.items():
         file = section.file(path)
         if not file.content or path not in sums:
             continue
         is_repaired = f"{sums[path]}\t{path}" in section.all("replaced_written")
-        times = tuple(to_int(time) for time, original in saved if is_repaired and original == path)
-        found.append(ReplacedFile(path, sums[path], file.mtime, tuple(own), times, file.content))
+        earlier = tuple(section.file(place) for original, place in saved if is_repaired and original == path)
+        found.append(ReplacedFile(path, sums[path], file.mtime, tuple(own), earlier, file.content))
     return tuple(found)
 
 

@@ -2,6 +2,18 @@
 # Part of section kubelet: the files that `kubeadm upgrade` has replaced in the last 30 days, without their secrets. On
 # a node without kubeadm's backup directories, this starts no program.
 
+# kr_replaced_by_runs DIRECTORY PATH MODE: report the copies that our runs have saved of the file, which have kept their
+# times, and the checksums that those runs have left at the path.
+kr_replaced_by_runs() {
+  local run
+  for run in "$1"/*; do
+    [ -f "$run/files$2" ] && [ -z "$(kr_with_key "$run/files$2")" ] || continue
+    printf 'val\treplaced_saved\t%s\t%s\n' "$2" "$run/files$2"
+    kr_guarded "$run/files$2" "$3"
+    grep -sF -e "$TAB$2" "$run/written" | sed "s/^/val${TAB}replaced_written$TAB/"
+  done
+}
+
 # kr_replaced_copy COPY PATH MODE: report a copy that kubeadm has kept of the file. Add both to KR_REPLACED.
 kr_replaced_copy() {
   [ -f "$1" ] && [ -s "$1" ] && [ -f "$2" ] || return 0
@@ -9,7 +21,10 @@ kr_replaced_copy() {
   kr_guarded "$1" "$3"
   case $KR_REPLACED$NL in
     *"$NL$2$NL"*) ;;
-    *) KR_REPLACED=$KR_REPLACED$NL$2; [ "$3" != env ] || kr_guarded "$2" env ;;
+    *)
+      KR_REPLACED=$KR_REPLACED$NL$2
+      [ "$3" != env ] || kr_guarded "$2" env
+      kr_replaced_by_runs /var/lib/kuberevive "$2" "$3" ;;
   esac
   KR_REPLACED=$KR_REPLACED$NL$1
 }
@@ -27,21 +42,7 @@ kr_replaced_in() {
   kr_replaced_copy "$1/kubeadm-flags.env" "$2" env
 }
 
-# kr_replaced_by_runs RUN-DIRECTORY…: report the checksums that repairs have left at the paths in KR_REPLACED, and the
-# files that they saved before, which have kept their times.
-kr_replaced_by_runs() (
-  IFS=$NL
-  set -f
-  for run in "$@"; do
-    for path in $KR_REPLACED; do
-      [ -f "$run/files$path" ] || continue
-      kr_val replaced_saved "$(stat -L -c %Y "$run/files$path") $path"
-      grep -sF -e "$TAB$path" "$run/written" | sed "s/^/val${TAB}replaced_written$TAB/"
-    done
-  done
-)
-
-# kr_replaced_files FLAGS-FILE: report the copies, the checksums, and the checksums that repairs have left.
+# kr_replaced_files FLAGS-FILE: report the copies in the newest directories, and the checksums.
 kr_replaced_files() {
   local flags_file directory recent
   flags_file=$1 KR_REPLACED=''
@@ -56,7 +57,6 @@ kr_replaced_files() {
     recent=${recent#*"$NL"}
   done
   [ -n "$KR_REPLACED" ] || return 0
-  kr_replaced_by_runs /var/lib/kuberevive/*
   # shellcheck disable=SC2086 # a list of paths
   (IFS=$NL; set -f; kr_out replaced_sums sha256sum $KR_REPLACED)
 }

@@ -20,6 +20,7 @@ from ..._diagnose.upgrade.dropped_edits import (
 )
 from ..._diagnose.upgrade.dropped_lasting import how_to_keep
 from ..._diagnose.upgrade.dropped_obstacles import obstacles, restorable
+from ..._diagnose.views.working_apiservers import serving
 from ..._inspect.edits.history import ConfigFile
 from ...model import Cluster, Finding, Node
 from ..binding import hunks_of
@@ -135,6 +136,8 @@ def _check_restart(component: str, change: FileEdits, node: Node, cluster: Clust
     unheld = check_start(node, cluster, component)
     if component == API:
         check_apiserver_restart(node, cluster)
+        if len(cluster.masters) > 1 and [master.name for master in serving(cluster)] == [node.name]:
+            raise Refuse(f"only the API server of {node.name} works, so it is not restarted", later=True)
     elif component == MANAGER and (why := why_no_new_leader(cluster, ends_leader=True)):
         raise Refuse(why, later=True)
     elif component == "etcd" and failed_component(cluster, node, component) is None:

@@ -27,6 +27,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.encryp
     Provider,
     Rule,
 )
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.records import FileFact
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import CONTROL_PLANE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrade.dropped_files import (
     Accepted,
@@ -107,11 +108,30 @@ def test_nothing_is_found_while_kubeadm_runs_on_any_node():
     assert found(changed(upgraded(file(API, NEW, AUDITED)), "m3", "kubelet", upgrade=UpgradeSigns(pid=7))) == []
 
 
+def saved(text, modified=UPGRADED - 5):
+    return (FileFact("/saved", "ok", mtime=modified, content=text),)
+
+
 def test_who_has_changed_the_file_since_has_decided_but_a_repair_has_not():
-    later = UPGRADED + 600
-    assert found(upgraded(file(API, NEW, AUDITED, modified=later))) == []
-    assert found(upgraded(file(API, NEW, AUDITED, modified=later, before_repairs=(UPGRADED - 5,))))
-    assert found(upgraded(file(API, NEW, AUDITED, modified=later, before_repairs=(EDITED, later - 60)))) == []
+    later, now = UPGRADED + 600, edited(NEW, "--v=2")
+    assert found(upgraded(file(API, now, AUDITED, modified=later))) == []
+    assert found(upgraded(file(API, now, AUDITED, modified=later, before_repairs=saved(NEW))))
+    assert found(upgraded(file(API, now, AUDITED, modified=later, before_repairs=saved(NEW, later - 60)))) == []
+
+
+def test_what_a_repair_has_changed_since_is_not_taken_back():
+    old = edited(OLD, "--encryption-provider-config=/etc/kubernetes/pki/old", "--v=2")
+    now = edited(NEW.replace("192.0.2.11", "192.0.2.99"), "--encryption-provider-config=/etc/kubernetes/pki/proven")
+    cluster = upgraded(file(API, now, old, modified=UPGRADED + 600, before_repairs=saved(NEW)))
+    assert [line for line in found(cluster)[0].evidence if line.startswith("dropped")] == ["dropped: --v=2"]
+
+
+def test_the_last_api_server_of_several_is_not_restarted():
+    cluster = upgraded(file(API, NEW, AUDITED))
+    for host in ("m2", "m3"):
+        cluster = changed(cluster, host, "apiserver", listening=False, readyz=0)
+    (refusal,) = [repair for repair in planned(cluster, CONSENT) if repair.kind == "manifest_edits"]
+    assert "only the API server of m1 works" in refusal.reason
 
 
 @pytest.mark.parametrize(
@@ -237,6 +257,7 @@ def test_before_1_31_extra_arguments_are_a_mapping():
         (("kind:", "evictionHard: {memory.available: 1Gi}\nkind:"), ("", ""), ["evictionHard.memory.available"]),
         (("memorySwap:", "maxPods: 150\nmemorySwap:"), ("memorySwap:", "maxPods: 200\nmemorySwap:"), []),
         (("syncFrequency: 0s", "syncFrequency: 5m # slow"), ("syncFrequency: 0s", "syncFrequency: 5m0s"), []),
+        (("kind:", "providerID: aws:///zone/i-1\nkind:"), ("", ""), ["providerID"]),
         (("cgroupDriver: systemd", "cgroupDriver: cgroupfs"), ("", ""), []),
     ],
 )
@@ -270,7 +291,8 @@ def node(tmp_path):
 
 def inspected(shell, node):
     script = f"""KR_CONF_DIR={node} KR_MANIFESTS={node}/manifests KUBELET_CONFIG=
-        kr_replaced_files ''; kr_replaced_by_runs {node}/run; kr_guarded {node}/manifests/{API}.yaml component"""
+        kr_replaced_files ''; kr_replaced_by_runs {node} {node}/manifests/{API}.yaml component
+        kr_guarded {node}/manifests/{API}.yaml component"""
     return parse_replaced(probe_section(shell, script))
 
 
@@ -282,12 +304,12 @@ def test_an_upgrade_of_long_ago_is_not_read(shell, node):
 
 def test_the_text_before_a_repair_only_counts_while_the_file_is_as_the_repair_left_it(shell, node):
     manifest = node / f"manifests/{API}.yaml"
-    saved = node / f"run/files{manifest}"
-    saved.parent.mkdir(parents=True)
-    saved.write_text(NEW)
-    os.utime(saved, (0, UPGRADED))
+    kept = node / f"run/files{manifest}"
+    kept.parent.mkdir(parents=True)
+    kept.write_text(NEW)
+    os.utime(kept, (0, UPGRADED))
     (node / "run/written").write_text(f"{checksum(NEW)}\t{manifest}\n")
-    assert inspected(shell, node)[0].before_repairs == (UPGRADED,)
+    assert [(fact.mtime, fact.content) for fact in inspected(shell, node)[0].before_repairs] == [(UPGRADED, NEW)]
     manifest.write_text(edited(NEW, "--v=2"))
     assert inspected(shell, node)[0].before_repairs == ()
 
