@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from contextlib import nullcontext
 from dataclasses import replace
 from datetime import timedelta
 from unittest.mock import Mock
@@ -15,7 +16,12 @@ from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import awaiting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.evaluate import READS, Known, Scope
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.admission import Admission, LocalPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.admission import (
+    Admission,
+    BoundPod,
+    Container,
+    LocalPod,
+)
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.guards.kubelet_gate.gate import check_kubelets
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.guards.kubelet_gate.put_off import (
@@ -302,6 +308,25 @@ def test_a_changed_setting_that_nothing_has_evaluated_needs_the_consent(line):
         gate("kubelet_serving", edited(line))
     assert refused.value.consent == "node.restart_kubelet"
     assert line.partition(":")[0] in refused.value.diff[0]
+
+
+@pytest.mark.parametrize(
+    ("line", "refusal"),
+    [
+        ("maxPods: 200\ncpuCFSQuotaPeriod: 5ms", ""),
+        ("maxPods: 1", "would end shop/second"),
+        ("systemReserved: {cpu: 600m}", "would end shop/second"),
+        ("kubeReserved: {memory: 64Gi}", "could not start again"),
+    ],
+)
+def test_the_pods_are_tested_against_the_settings_that_a_step_puts_back(line, refusal):
+    boot = lab().node("w1").boot
+    containers = (Container(role="main", requests={"cpu": "250m"}),)
+    pods = [BoundPod(name, f"shop/{name}", phase="Running", containers=containers) for name in ("first", "second")]
+    admission = replace(admission_of(*pods, allocatable={"cpu": "1", "pods": "110"}), boot=boot)
+    cluster = with_admission(replace(lab(), asks_next_boot=False), admission)
+    with pytest.raises(registry.Refuse, match=refusal) if refusal else nullcontext():
+        assert gate("kubelet_edits", cluster, kubelet_files={CONFIG: f"{boot.text(CONFIG)}\n{line}\n"}).consents == ()
 
 
 @pytest.mark.parametrize(("cluster", "hosts"), [(healthy, []), (expiring, ["w1"])])
