@@ -26,7 +26,14 @@ steps:
       timeout 240 sh -c 'until pgrep -f "^kube-apiserver .*--encryptio[n]" && kubectl --request-timeout=3s get --raw /readyz; do sleep 2; done' >/dev/null 2>&1
       kubectl create secret generic before-upgrade --from-literal=word=kept
       kubectl get secrets -A -o json | kubectl replace -f - >/dev/null
+      # kubeadm asks the API server itself, as without a load balancer. Through one, it would time out and roll back.
+      sed -n 's/^ *server: //p' /etc/kubernetes/admin.conf >/root/endpoint
+      address=$(sed -n 's/.*--advertise-address=//p' $manifest)
+      sed -i "s|server: .*|server: https://$address:6443|" /etc/kubernetes/admin.conf
+      kubectl --kubeconfig /etc/kubernetes/admin.conf get --raw /readyz
   # Its last line. The lab would then wait for a healthy cluster.
   - upgrade: {kill_at: "please proceed with upgrading"}
   - package: kubelet of v1.34
-  - sh: systemctl restart kubelet
+  - sh: |
+      sed -i "s|server: .*|server: $(cat /root/endpoint)|" /etc/kubernetes/admin.conf
+      systemctl restart kubelet
