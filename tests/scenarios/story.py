@@ -112,6 +112,8 @@ class Story:
     next_boot: tuple[dict[str, Any], ...] = ()
     # Playbook -> the most tasks, forks, ssh calls and API requests of one more run on the healthy cluster.
     budget: dict[str, dict[str, int]] = field(default_factory=dict)
+    # Findings whose commands the operator types at the very end, each with the sh that must then succeed on its node.
+    typed: dict[str, str] = field(default_factory=dict)
     must_fail: bool = False  # a scenario that claims something untrue
     traceless: bool = (
         False  # nothing of its faults outlasts the repair: its lab serves the next scenario of the same kind

@@ -55,13 +55,13 @@
     - kubelet.manifests_outdated
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
-    - kubelet.version_too_new
     - node.missing
     - node.takes_no_pods
     - node.unlisted_not_ready
     - pki.account_key_lost
     - pki.other_cert_damaged
     - pki.signer_untrusted
+    - runtime.version_unfit
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:
     - apiserver.encryption_config_missing

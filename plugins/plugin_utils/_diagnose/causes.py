@@ -32,6 +32,7 @@ from .host.witness import cause_in_kernel
 from .logs.following import with_error_causes
 from .settings.wrong_settings import CODE as WRONG_SETTING
 from .settings.wrong_settings import is_explained
+from .upgrade.ahead_misfits import KUBELET_AHEAD, RUNTIME_UNFIT, misfit_behind
 from .views.etcd_unused import places, runs_elsewhere
 from .views.etcd_volume import unmounted
 from .views.rbac import forbids_probes, started_empty
@@ -76,7 +77,10 @@ _POD_FAILURES = (
     *("kubelet.pods_stuck", "node.canary_failed", "node.essential_pod_down", "runtime.image_damaged"),
     *("etcd.member_unreachable", "apiserver.down", "apiserver.not_ready", "controllers.down"),
 )
-_IN_A_POD = ("runtime.layer_damaged", "pki.stored_token_rejected", "kubelet.volume_stuck", "node.attachment_stale")
+_IN_A_POD = (
+    *("runtime.layer_damaged", "pki.stored_token_rejected", "kubelet.volume_stuck", "node.attachment_stale"),
+    *(KUBELET_AHEAD, RUNTIME_UNFIT),
+)
 _LATELY = 600  # seconds
 
 _SEVERITY = {"critical": 0, "warning": 1, "info": 2}
@@ -96,7 +100,7 @@ def link(
         causes = with_error_causes(f, cluster, with_breakers(f, explained_by.get(f.code, ())))
         found = f.cause or _hidden_store(f, first, cluster)
         found = found or _of_its_pods(f, claimed) or _taken_resource(f, blocked, cluster)
-        found = found or _wrong_setting(f, first, cluster)
+        found = found or _unfit_version(f, first, cluster) or _wrong_setting(f, first, cluster)
         found = found or _in_kernel(f, first, cluster, is_proven=True) or _held_file(f, first, cluster)
         found = found or _cause(f, first, cluster, causes)
         found = found or _failing_disk(f, cluster) or _wrong_clock(f, cluster)
@@ -111,6 +115,15 @@ def link(
         return _order(finding, _severity(finding, worst), servers, effects[finding.key])
 
     return tuple(sorted(_with_failure_lines(linked, cluster), key=order))
+
+
+def _unfit_version(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:
+    """Return the id of the finding about the version of a program that explains this finding, or ""."""
+    for code in (KUBELET_AHEAD, RUNTIME_UNFIT):
+        cause = first.get((code, "same", finding.host), "")
+        if cause and misfit_behind(finding, cluster, code):
+            return cause
+    return ""
 
 
 def _wrong_setting(finding: Finding, first: dict[tuple[str, str, str], str], cluster: Cluster) -> str:

@@ -47,7 +47,7 @@ _ORDER = """
     network.connections
     controllers.controllers controllers.controllers_restarting encryption.encryption network.endpoint etcd.etcd
     etcd.etcd_cluster apiserver.health_probes host.space host.host host.forwarding host.file_systems host.units
-    kubelet.kubelet kubelet.kubelet_credential
+    kubelet.kubelet kubelet.kubelet_credential upgrade.ahead
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
     fencing.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets

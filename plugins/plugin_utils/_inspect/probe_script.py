@@ -45,6 +45,7 @@ SECOND: dict[str, int] = {
     "messages": 40,
     "proxy_age": 10,
     "held": 20,
+    "ahead_programs": 75,
     "next_kubelet": 45,
 }
 # Time limit for what the next boot will use, which only check-reboot reads.
@@ -61,6 +62,7 @@ _MORE = {
     "stored": ("etcd_files",),
     "clients": ("changes", "balancers"),
     "pod_runs": ("changes",),
+    "ahead_programs": ("changes",),
     "pod_logs": _OF_PODS,
     "messages": _OF_PODS,
     "addon_node": _OF_PODS,

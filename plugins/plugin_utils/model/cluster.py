@@ -46,6 +46,7 @@ from .._inspect.rbac.rbac import RbacFacts
 from .._inspect.runtime.layers import ImageDamage
 from .._inspect.runtime.runtime import RuntimeFacts
 from .._inspect.site_checks.site import SiteResult
+from .._inspect.upgrade.ahead_programs import Programs
 from .._inspect.volumes.volume_state import VolumeState
 from ..codec import OPTIONAL
 
@@ -122,6 +123,8 @@ class Node:
     paces: dict[str, str] | None = None
     # What decides whether a start of its kubelet does harm; only read for a step that may set one off.
     admission: Admission | None = None
+    # The versions and packages of its kubelet and containerd; only read if a fact hints that they do not fit.
+    programs: Programs | None = field(default=None, metadata=OPTIONAL)
     # What its components wait for; only measured if their slowness would explain a failure.
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
     # The containers of its applications; only read while the API cannot tell which workloads run.

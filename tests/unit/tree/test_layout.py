@@ -42,7 +42,7 @@ STAGES = (
 SUBJECTS = (
     *("common", "views", "edits", "workloads", "scheduling", "host", "health_tests", "controllers", "logs"),
     *("applications", "apiserver", "experiments"),
-    *("pki", "kubelet", "runtime", "network", "etcd", "encryption", "addons", "pods", "volumes", "fencing"),
+    *("pki", "kubelet", "runtime", "upgrade", "network", "etcd", "encryption", "addons", "pods", "volumes", "fencing"),
     *("settings", "holders", "nodes", "packets", "paths", "rbac", "comparisons", "progress", "boot", "cold"),
 )
 # The folders of _repair. Each imports only those before it, and the files at its top, which import no folder.

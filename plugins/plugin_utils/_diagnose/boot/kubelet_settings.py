@@ -22,10 +22,11 @@ from ..._inspect.text.scalars import NUMBER, YAML_BOOLEANS, number
 from ..._inspect.text.yaml_text import first_nodes
 from ...model import Node, facts_of
 from ..common.sizes import bytes_of
+from ..upgrade.ahead_misfits import control_plane_version
 from .devices import changed_loader_files
 from .differences import STATES, ChangeLines, Difference, comment_out
 from .machine import Machine
-from .programs import REJECTED, flag_back, flags
+from .programs import REJECTED, blamed_on_update, flag_back, flags
 
 __all__ = ["LISTS", "KubeletSettings", "containerd_socket", "kubelet_settings", "setting_of"]
 
@@ -173,12 +174,15 @@ def kubelet_settings(machine: Machine, settings: KubeletSettings) -> Iterator[Di
         if settings.is_new(key):
             found.setdefault(key, settings.rejected(key, why, right))
     yield from found.values()
-    yield from _old_cgroups(settings)
+    for rejection in _old_cgroups(settings):
+        is_default = not settings.value("failCgroupV1") and control_plane_version(machine.cluster) < (1, 35)
+        yield blamed_on_update(machine, rejection) if is_default else rejection
     test = machine.boot.tests.get("gates")
     if said := _GATE.search(test.text if test else ""):
         gate, why = (said[1], "does not have") if said[1] else (said[2], "has locked to the other value")
         key = f"featureGates.{gate}" if f"featureGates.{gate}" in settings.entries else "featureGates"
-        yield settings.rejected(key, f"names the feature gate {gate}, which this kubelet {why}")
+        rejection = settings.rejected(key, f"names the feature gate {gate}, which this kubelet {why}")
+        yield rejection if settings.is_new(key) else blamed_on_update(machine, rejection)
 
 
 def _old_cgroups(settings: KubeletSettings) -> Iterator[Difference]:

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from ..._inspect.boot.boot import BootFacts
 from ...model import Cluster, Node
+from ..upgrade.ahead_misfits import KUBELET_AHEAD
 from .kubelet_settings import KubeletSettings, kubelet_settings
 from .machine import Machine
 from .programs import programs
@@ -26,4 +27,4 @@ def kubelet_doubts(node: Node, cluster: Cluster, facts: BootFacts) -> list[str]:
     found = [*programs(machine), *kubelet_settings(machine, settings)]
     found += list(unevaluated(machine, settings, found))
     # A difference with another code repeats what a usual check finds.
-    return [difference.summary for difference in found if difference.code.startswith("boot.")]
+    return [difference.summary for difference in found if difference.code.startswith(("boot.", KUBELET_AHEAD))]

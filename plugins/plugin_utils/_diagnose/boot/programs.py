@@ -16,6 +16,7 @@ from ..._inspect.text.paths import is_inside
 from ...model import Node, facts_of
 from ..common.enumerations import briefly
 from ..common.grouping import grouped
+from ..upgrade.ahead_misfits import KUBELET_AHEAD, control_plane_version, may_have_flag, waiting_kubelet
 from ..workloads.pod_needs import has_network_pods
 from .differences import (
     STATES,
@@ -35,7 +36,7 @@ from .differences import (
 from .machine import Machine
 from .services import first_line
 
-__all__ = ["REJECTED", "changed_flags", "flag_back", "flags", "programs"]
+__all__ = ["REJECTED", "blamed_on_update", "changed_flags", "flag_back", "flags", "programs"]
 
 REJECTED, _LOST = "boot.setting_rejected", "boot.path_lost"
 _FLAG = re.compile(r"""(?:unknown (?:shorthand )?flag: |for "(?:-\w, )?|bad flag syntax: |argument: )(-[-\w.]+)""")
@@ -176,9 +177,11 @@ def _rejected(machine: Machine, need: NeededPath, said: str, restore: Correction
         name = found[1].lstrip("-")
         row, corrections = flag_back(machine, unit, name, is_rejected=True)
         why = "has no flag" if "unknown" in found[0] else "rejects the value of"
-        return Difference(
-            REJECTED, f"{unit} {why} --{name}{f' ({row.place})' if row else ''}", corrections=corrections, about=about
-        )
+        summary = f"{unit} {why} --{name}{f' ({row.place})' if row else ''}"
+        rejection = Difference(REJECTED, summary, corrections=corrections, about=about)
+        is_in_use = unit == "kubelet" and name in flags(machine, unit, "now")
+        plane = control_plane_version(machine.cluster)
+        return blamed_on_update(machine, rejection) if is_in_use and plane and may_have_flag(plane, name) else rejection
     if stray or "quote" in said:
         word = (stray[1] or stray[2]) if stray else ""
         rows = [
@@ -193,6 +196,17 @@ def _rejected(machine: Machine, need: NeededPath, said: str, restore: Correction
             REJECTED, f"{unit} rejects its arguments: {first_line(said)}", corrections=corrections, about=about
         )
     return Difference(_LOST, f"{need.real} does not run: {first_line(said)}", corrections=(restore,), about=about)
+
+
+def blamed_on_update(machine: Machine, rejection: Difference) -> Difference:
+    """Blame a setting with which the kubelet runs on the program that an update has left, if that is too new.
+
+    The setting is then not corrected: the version that fits may need it.
+    """
+    newer = waiting_kubelet(machine.node, machine.cluster)
+    if not newer or rejection.effect != "fails":
+        return rejection
+    return Difference(KUBELET_AHEAD, f"the kubelet would start as {newer}, and {rejection.summary}", derive=unchanged)
 
 
 def _new_lines(machine: Machine, unit: str) -> list[Row]:

@@ -1248,6 +1248,15 @@
 - name: issuer_unknown
   pattern: 'unable to get issuer certificate'
   sample: "curl: (60) SSL certificate problem: unable to get issuer certificate"
+- name: cri_version_unknown # also if the runtime has no CRI at all
+  pattern: 'unknown service runtime\.v1'
+  sample: "failed to run Kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService"
+- name: dockershim_removed
+  pattern: 'runtime endpoint address was not specified|dockershim is not supported'
+  sample: "failed to validate kubelet flags: the container runtime endpoint address was not specified or empty"
+- name: image_schema_1
+  pattern: 'Pulling Schema 1 images|manifest\.v1\+prettyjws'
+  sample: "failed to get converter: Pulling Schema 1 images have been deprecated and disabled by default since containerd v2.0"
 - name: nobody_answers # no such name, no route, refused, or timed out
   pattern: 'curl: \((?:6|7|28)\)'
   sample: "curl: (7) Failed to connect to 10.0.0.2 port 2380"

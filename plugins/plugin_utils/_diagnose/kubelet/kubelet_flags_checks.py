@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from ..._inspect.kubelet.kubelet import KubeletFacts
-from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import Cluster, Node, facts_of
 from ..common.advice import INSTALL_KUBEADM, Advice
 from ..common.checklist import FindingType, Found, NotApplicable, Ok, Verdict, check
-from ..views.leases import kubelet_version
-from ..views.rbac import reporting_master
 from .kubelet_exit import rejected_flag, rejects_cgroup
 
 __all__: list[str] = []
@@ -60,36 +57,6 @@ def _flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         return NotApplicable("the last log line of the kubelet is about something else")
     summary = f"the kubelet exits immediately, because version {kubelet.version or 'unknown'} has no flag --{flag}"
     return Found("critical", summary, (kubelet.log_tail[-1],))
-
-
-@check(
-    "kubelet.version_too_new",
-    headline="the kubelet is newer than the API server",
-    needs=("kubelet",),
-    at_boot="risk",
-    advice=Advice("install the kubelet of the control plane's version", "kubelet --version"),
-)
-def _too_new(node: Node, cluster: Cluster) -> Verdict:
-    """The kubelet has a higher minor version than kube-apiserver, which is unsupported.
-
-    Repair: reported only: install the earlier version, and hold the packages.
-    """
-    master, own = reporting_master(cluster), kubelet_version(node, cluster)
-    api = master.rbac.version if master is not None and master.rbac is not None else ""
-    ours, theirs = minor_of(own), minor_of(api)
-    if master is None or ours is None or theirs is None:
-        return NotApplicable("the versions of the kubelet and of a running API server are not both known")
-    if ours <= theirs:
-        return Ok()
-    return Found(
-        "warning",
-        f"the kubelet of {node.name} ({own}) is newer than kube-apiserver on {master.name} ({api}),"
-        " which is not supported",
-        (
-            f"upgrade the control plane, or install kubelet 1.{theirs} and hold it: apt-mark hold kubelet,"
-            " or dnf versionlock add kubelet",
-        ),
-    )
 
 
 @check(

@@ -276,7 +276,8 @@ kr_available() {
   kr_progress
 }
 
-# kr_packages: report changes of the packages that components need. rpm only knows when the present version came.
+# kr_packages: report changes of the packages that components need. rpm only knows when the present version came, so
+# the logs of dnf, yum and zypper give the earlier ones, as NAME-VERSION-RELEASE.ARCHITECTURE.
 kr_packages() {
   local names
   names='kube|cri-|containerd|docker|moby|runc|crun|etcd|linux-image|kernel|systemd|iptables|libseccomp'
@@ -286,6 +287,10 @@ kr_packages() {
   kr_have rpm || return 0
   kr_limit 5 rpm -qa --nodigest --nosignature --qf '%{INSTALLTIME} %{NAME} %{VERSION}-%{RELEASE}\n' 2>/dev/null |
     grep -E "^[0-9]* ($names)" | sed "s/^/val${TAB}rpm$TAB/"
+  cat /var/log/dnf.rpm.log.1 /var/log/dnf.rpm.log /var/log/yum.log /var/log/zypp/history 2>/dev/null | awk -F '|' '
+    $2 == "install" { print $3 "-" $4 "." $5 }
+    sub(/^.* (Installed|Updated|Upgraded|Downgraded): ([0-9]+:)?/, "")' |
+    grep -E "^($names)" | tail -n 200 | sed "s/^/val${TAB}rpm_logged$TAB/"
 }
 
 kr_boots() (

@@ -30,6 +30,7 @@ __all__ = [
     "Package",
     "Peer",
     "Process",
+    "package_changes",
     "parse",
 ]
 
@@ -40,6 +41,7 @@ BLANKED = "blanked"  # what the node writes in place of a secret
 Form = Literal["manifest", "yaml", "kubeconfig", "toml", "json", "unit", "env", "other"]
 
 _DPKG = re.compile(r"(\S+ \S+) (install|upgrade|remove) ([^ :]+)\S* (\S+) (\S+)")
+_RPM = re.compile(r"(\S+)-(?:\d+:)?(\d[^\s:-]*-[^\s-]+)\.\w+")
 _BOOT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d")
 _SAME_CHANGE = 5  # seconds after the change of a file in which a run writes its line in the journal
 _SAME_BOOT = 120  # seconds between the start of a node and the first line of its journal
@@ -67,7 +69,7 @@ class Package:
 
     at: int
     name: str
-    # the earlier version; empty if the package is new, or rpm does not know
+    # the earlier version; empty if the package is new, or no log of rpm's package manager has it
     old: str
     # the new version; empty if the package was removed
     new: str
@@ -223,7 +225,7 @@ def parse(section: Section) -> History:
         processes={name: _process(section, name) for name in files if section.number(f"started.{name}")},
         runs={name: tuple(_long_run(*row.split()) for row in section.all(f"ran.{name}") if row) for name in files},
         pod_starts=tuple(start for start in starts if start.uid in networked and not start.is_static),
-        packages=tuple(sorted(_packages(section), key=lambda each: each.at)),
+        packages=package_changes(section),
         boots=_boots(section),
         own_changes=tuple(_own_changes(section)),
         host_files=tuple(host_files.values()),
@@ -268,6 +270,11 @@ def _utc(text: str) -> int:
     return int(datetime.fromisoformat(text).replace(tzinfo=timezone.utc).timestamp())
 
 
+def package_changes(section: Section) -> tuple[Package, ...]:
+    """Parse the output of kr_packages, the oldest change first."""
+    return tuple(sorted(_packages(section), key=lambda change: change.at))
+
+
 def _packages(section: Section) -> Iterator[Package]:
     """Yield the package changes that dpkg and rpm have recorded."""
     for found in filter(None, map(_DPKG.fullmatch, section.all("dpkg"))):
@@ -276,7 +283,14 @@ def _packages(section: Section) -> Iterator[Package]:
             at = datetime.strptime(f"{found[1]} {section.value('zone')}", "%Y-%m-%d %H:%M:%S %z")
             yield Package(int(at.timestamp()), found[3], old, "" if found[2] == "remove" else new)
     for second, name, version in (row.split(" ", 2) for row in section.all("rpm")):
-        yield Package(int(second), name, "", version)
+        yield Package(int(second), name, _earlier_rpm(section, name, version), version)
+
+
+def _earlier_rpm(section: Section, name: str, version: str) -> str:
+    """Return the last other version of the package that a log names, or ""."""
+    logged = filter(None, map(_RPM.fullmatch, section.all("rpm_logged")))
+    others = [found[2] for found in logged if found[1] == name and found[2] != version]
+    return others[-1] if others else ""
 
 
 def _boots(section: Section) -> tuple[int, ...]:

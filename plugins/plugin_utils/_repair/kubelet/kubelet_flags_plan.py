@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 from ..._diagnose.kubelet.kubelet_exit import rejected_driver, rejected_flag
 from ..._diagnose.kubelet.removed_flags import REMOVED_FLAGS
+from ..._diagnose.upgrade.ahead_misfits import control_plane_version
 from ..._inspect.kubelet.kubelet import KubeletFacts
+from ..._inspect.rbac.rbac_defaults import minor_of
 from ...model import LAYERS, Cluster, Finding, Node, facts_of
 from ..file_change import FileChange
 from ..files.kubelet_files import setting_files
@@ -29,8 +30,10 @@ def plan_flags(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         raise Refuse(
             f"it is unknown what --{flag} was for: remove it, or set the same in the kubelet's configuration file"
         )
-    minor = re.match(r"v1\.(\d+)\.", kubelet.version)
-    gone = [name for name, since in REMOVED_FLAGS.items() if name == flag or (minor and since <= int(minor[1]))]
+    minor, plane = minor_of(kubelet.version) or 0, control_plane_version(cluster)
+    if plane and REMOVED_FLAGS[flag] <= plane[1]:
+        minor = min(minor, plane[1])  # a kubelet that is ahead goes back to this version, which may need the others
+    gone = [name for name, since in REMOVED_FLAGS.items() if name == flag or since <= minor]
     return Planned(f"remove --{flag}, which has no effect any more, from the kubelet's flags", {"flags": gone})
 
 

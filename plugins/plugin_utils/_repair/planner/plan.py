@@ -12,7 +12,7 @@ from ..._diagnose.etcd.etcd_split import wrong_cluster
 from ..._diagnose.views.node_names import named_twice
 from ..._inspect.distributions import foreign
 from ...codec import to_plain
-from ...model import Choice, Cluster, Finding, Node, Refusal, Step, once
+from ...model import Choice, Cluster, Finding, Node, Refusal, Step, by_key, once
 from .. import pod_counts, registry
 from ..binding import bind, for_host, is_covered, name_of
 from ..consents import names_in, to_apply
@@ -22,6 +22,7 @@ from ..guards.volume_gate import check_volumes
 from ..phases import PHASE, PHASES
 from ..registry import Refuse
 from . import edited_objects
+from .misfits import why_held_back
 from .prerequisites import skip_futile_steps
 
 __all__ = ["if_allowed", "plan", "rank", "rounds", "rounds_after_failure", "without_finding"]
@@ -33,8 +34,10 @@ _CHANGE_FINDINGS = ("host.gone=", "pki.keys_from=", "host.address_move=", "etcd.
 def plan(cluster: Cluster, findings: tuple[Finding, ...]) -> tuple[tuple[Step, ...], tuple[Refusal, ...]]:
     """Plan the repairs of the findings. Return the steps in run order (phase, order, host), and the refusals."""
     registry.load()
-    wanted = _by_step(findings)
-    steps, refusals = _decide_all(cluster, wanted)
+    wanted, known = _by_step(findings), by_key(findings)
+    held = {key: why for key, grouped in wanted.items() if (why := why_held_back(grouped, known))}
+    steps, refusals = _decide_all(cluster, {key: grouped for key, grouped in wanted.items() if key not in held})
+    refusals += [Refusal(kind, host, _codes(wanted[host, kind]), why) for (host, kind), why in held.items()]
     # Follow-up steps (StepKind.then) inherit the findings of the step before them, whose consent is already checked.
     following = tuple(
         replace(finding, repair=then, consent="")

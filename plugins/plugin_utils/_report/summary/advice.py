@@ -19,6 +19,8 @@ from ..._diagnose.engine import finding_types
 from ..._diagnose.host.witness import testimonies
 from ..._diagnose.logs.following import advice_on
 from ..._diagnose.paths.paths import broken_at
+from ..._diagnose.upgrade.ahead_install import installation
+from ..._diagnose.upgrade.ahead_misfits import misfit_of
 from ..._diagnose.views.working_apiservers import is_serving
 from ..._diagnose.workloads.pod_needs import misplaced_plugins
 from ..._diagnose.workloads.pods import obstacles
@@ -68,6 +70,8 @@ def advice_for(finding: Finding, cluster: Cluster) -> Advice:
             return Advice(*testimony.advice, is_exact=True)
     if node is not None and (exact := _for_addon(finding, node, cluster)):
         return exact
+    if node is not None and (misfit := misfit_of(cluster, node.name, finding.code)):
+        return installation(node, misfit) or usual
     if exact := _for_workload(finding, usual, cluster):
         return exact
     if finding.code == "kubelet.pods_stuck" and node is not None:

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from ...._diagnose.edits.components import is_running
 from ...._diagnose.readmission import Doubts, configuration_doubts
+from ...._diagnose.upgrade.ahead_misfits import waiting_kubelet
 from ...._diagnose.views.leases import heartbeats, names_of
 from ...._inspect.kubelet.admission import Admission
 from ....model import Cluster, Node
@@ -148,6 +149,9 @@ def _harms(
     if start.doubts.reasons and not start.is_urgent:
         lines = [f"the kubelet of {name} may stay down: {reason}" for reason in start.doubts.reasons]
         yield f"the kubelet of {name} may not start again", [Loss("", line, line) for line in lines]
+    if start.is_restart and (newer := waiting_kubelet(start.node, cluster)):
+        line = f"the kubelet of {name} would start as {newer}"
+        yield line, [Loss("", line, line)]
 
 
 def _asks_for_untested(start: _Start, cluster: Cluster) -> bool:

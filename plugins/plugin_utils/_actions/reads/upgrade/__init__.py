@@ -1,0 +1,1 @@
+"""The follow-up reads about upgrades and packages."""

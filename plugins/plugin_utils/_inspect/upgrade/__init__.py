@@ -1,0 +1,1 @@
+"""Reads what `kubeadm upgrade` has left on a node, and the versions of its programs."""
