@@ -56,6 +56,7 @@ REPAIR_SUBJECTS = (
         "addons",
         "fencing",
         "nodes",
+        "upgrade",
         "lost_files",
         "comparisons",
         "progress",
