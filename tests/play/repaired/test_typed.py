@@ -17,6 +17,7 @@ def test_the_commands_of_the_report_end_their_findings(story: Story) -> None:
     assert left == {(code, host) for code, host in story.finds if code in story.typed}
     foreseen = play(story, "check-reboot", "before-typing")
     assert (foreseen.rc, left - foreseen.findings) == (2, set()), foreseen.text
+    assert [no for no in foreseen.report["refused"] if no["consent"]] == [], "no other remedy is offered"
     for finding in findings:
         lead = f"on {finding['host']}: "
         (command,) = (line.removeprefix(lead) for line in finding["evidence"] if line.startswith(lead))

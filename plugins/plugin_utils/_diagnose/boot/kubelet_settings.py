@@ -176,13 +176,14 @@ def kubelet_settings(machine: Machine, settings: KubeletSettings) -> Iterator[Di
     yield from found.values()
     for rejection in _old_cgroups(settings):
         is_default = not settings.value("failCgroupV1") and control_plane_version(machine.cluster) < (1, 35)
-        yield blamed_on_update(machine, rejection) if is_default else rejection
+        yield blamed_on_update(machine, rejection, is_in_use=True) if is_default else rejection
     test = machine.boot.tests.get("gates")
     if said := _GATE.search(test.text if test else ""):
         gate, why = (said[1], "does not have") if said[1] else (said[2], "has locked to the other value")
         key = f"featureGates.{gate}" if f"featureGates.{gate}" in settings.entries else "featureGates"
         rejection = settings.rejected(key, f"names the feature gate {gate}, which this kubelet {why}")
-        yield rejection if settings.is_new(key) else blamed_on_update(machine, rejection)
+        is_in_use = "kubelet" in machine.boot.processes and not settings.is_new(key)
+        yield blamed_on_update(machine, rejection, is_in_use=is_in_use)
 
 
 def _old_cgroups(settings: KubeletSettings) -> Iterator[Difference]:

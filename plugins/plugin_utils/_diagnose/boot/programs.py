@@ -16,7 +16,7 @@ from ..._inspect.text.paths import is_inside
 from ...model import Node, facts_of
 from ..common.enumerations import briefly
 from ..common.grouping import grouped
-from ..upgrade.ahead_misfits import KUBELET_AHEAD, control_plane_version, may_have_flag, waiting_kubelet
+from ..upgrade.ahead_misfits import KUBELET_AHEAD, control_plane_version, may_have_flag, newer_kubelet, program_of
 from ..workloads.pod_needs import has_network_pods
 from .differences import (
     STATES,
@@ -179,9 +179,11 @@ def _rejected(machine: Machine, need: NeededPath, said: str, restore: Correction
         why = "has no flag" if "unknown" in found[0] else "rejects the value of"
         summary = f"{unit} {why} --{name}{f' ({row.place})' if row else ''}"
         rejection = Difference(REJECTED, summary, corrections=corrections, about=about)
-        is_in_use = unit == "kubelet" and name in flags(machine, unit, "now")
         plane = control_plane_version(machine.cluster)
-        return blamed_on_update(machine, rejection) if is_in_use and plane and may_have_flag(plane, name) else rejection
+        if unit != "kubelet" or not plane or not may_have_flag(plane, name):
+            return rejection
+        is_in_use = unit in machine.boot.processes and name not in changed_flags(machine, unit)
+        return blamed_on_update(machine, rejection, is_in_use=is_in_use)
     if stray or "quote" in said:
         word = (stray[1] or stray[2]) if stray else ""
         rows = [
@@ -198,14 +200,18 @@ def _rejected(machine: Machine, need: NeededPath, said: str, restore: Correction
     return Difference(_LOST, f"{need.real} does not run: {first_line(said)}", corrections=(restore,), about=about)
 
 
-def blamed_on_update(machine: Machine, rejection: Difference) -> Difference:
-    """Blame a setting with which the kubelet runs on the program that an update has left, if that is too new.
+def blamed_on_update(machine: Machine, rejection: Difference, *, is_in_use: bool) -> Difference:
+    """Blame a rejected setting on a kubelet that is too new, unless the setting was written after the update.
 
-    The setting is then not corrected: the version that fits may need it.
+    The setting is then not corrected: the version that fits may need it. is_in_use: the running kubelet has it.
     """
-    newer = waiting_kubelet(machine.node, machine.cluster)
+    newer, program = newer_kubelet(machine.node, machine.cluster), program_of(machine.node, "kubelet")
     if not newer or rejection.effect != "fails":
         return rejection
+    if not is_in_use and program is not None and program.changed:
+        paths = (change.path for change in rejection.corrections if isinstance(change, ChangeLines))
+        if any(machine.boot.has_changed_after(path, program.changed) for path in paths):
+            return rejection
     return Difference(KUBELET_AHEAD, f"the kubelet would start as {newer}, and {rejection.summary}", derive=unchanged)
 
 

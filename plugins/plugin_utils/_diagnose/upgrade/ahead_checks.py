@@ -16,7 +16,8 @@ def _found(severity: Severity, node: Node, misfit: Misfit) -> Found:
     advice = installation(node, misfit)
     remedy = (advice.text, f"on {node.name}: {advice.command}") if advice else ("install a version that fits",)
     evidence = (*misfit.errors, *origins(node, misfit), *remedy)
-    return Found(severity, misfit.summary, evidence, explains=misfit.pods)
+    # Nodes that need different commands are separate problems, so that the report shows each command.
+    return Found(severity, misfit.summary, evidence, explains=misfit.pods, fault=advice.command if advice else "")
 
 
 @check(

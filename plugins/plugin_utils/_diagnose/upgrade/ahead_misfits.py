@@ -30,6 +30,7 @@ __all__ = [
     "may_have_flag",
     "misfit_behind",
     "misfit_of",
+    "newer_kubelet",
     "program_of",
     "release_of",
     "waiting_kubelet",
@@ -131,8 +132,13 @@ def _is_ahead(kubelet: Version, cluster: Cluster) -> bool:
 
 def waiting_kubelet(node: Node, cluster: Cluster) -> str:
     """Describe the newer kubelet that a restart would, or may, put in the place of the running one. Else return ""."""
+    return "" if _running_kubelet(node) == _next_kubelet(node, cluster) else newer_kubelet(node, cluster)
+
+
+def newer_kubelet(node: Node, cluster: Cluster) -> str:
+    """Describe the kubelet on the disk if that is newer than the control plane. Else return ""."""
     coming = _next_kubelet(node, cluster)
-    if not _is_ahead(coming, cluster) or _running_kubelet(node) == coming:
+    if not _is_ahead(coming, cluster):
         return ""
     return f"version {dotted(coming)}, which is newer than the control plane ({dotted(control_plane_version(cluster))})"
 

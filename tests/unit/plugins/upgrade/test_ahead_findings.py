@@ -190,6 +190,16 @@ def test_check_reboot_blames_the_update_and_keeps_the_flag():
     assert changes(cluster) == ""
 
 
+@pytest.mark.parametrize(("updated", "is_removed"), [(4_000_000_000, False), (1, True)])
+def test_check_reboot_keeps_the_old_flag_of_a_newer_kubelet_that_already_exits(updated, is_removed):
+    programs = {"kubelet": Program("/usr/bin/kubelet", "1.40.0", changed=updated)}
+    cluster = read(changed(lab(), "w1", "kubelet", version="v1.40.0"), programs)
+    running = {unit: process for unit, process in cluster.node("w1").boot.processes.items() if unit != "kubelet"}
+    cluster = with_boot(with_boot(cluster, processes={}), processes=running)
+    cluster = with_boot(cluster, tests={"kubelet": Output(123, FAILED.format(NO_FLAG.format("node-ip")))})
+    assert ("--node-ip" in changes(cluster)) == is_removed
+
+
 def ahead(repositories=(), running="1.33.4", **package):
     programs = program("kubelet", "1.34.3", "1.33.2-1.1", running, **package)
     return advice(read(cluster_of("1.33.4", "1.34.3"), programs, repositories))
