@@ -24,7 +24,7 @@ from scenarios.nodes import ask, forget, succeeds
 from scenarios.recovery import KEPT, is_kept, on_a_lab, repaired
 from scenarios.reported import POWER_CUT, REPORTED, Reported
 from scenarios.reported_by_symptom import BY_SYMPTOM
-from scenarios.results import RESULTS, append_row
+from scenarios.results import RESULTS, append_row, new_try
 from scenarios.runs import Run, lab
 from scenarios.seeded import main
 from scenarios.story import ROOT, Story
@@ -129,11 +129,7 @@ def outcome_of(__: int, number: int) -> Outcome:
 
 
 def _story(number: int) -> Story:
-    """Return the story of a new try, whose output does not replace that of an earlier one."""
-    attempt = 1
-    while (ROOT / "tests" / "output" / f"cause-{number}-{attempt}").exists():
-        attempt += 1
-    return Story(f"cause-{number}-{attempt}", "", "v1.31", topology="1+1", settings={"kuberevive_settle_seconds": 90})
+    return Story(new_try(f"cause-{number}"), "", "v1.31", topology="1+1", settings={"kuberevive_settle_seconds": 90})
 
 
 def inject(story: Story, outage: Reported) -> None:

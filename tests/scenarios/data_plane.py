@@ -78,8 +78,8 @@ def works(story: Story, seconds: int) -> bool:
 
 
 def _start(story: Story, name: str, seconds: int) -> bool:
-    """Create a pod on each node and their Service, and tell whether both pods become ready."""
-    create = f"echo {quote(json.dumps(pods_and_service(name)))} | {_KUBECTL} create --validate=false -f -"
+    """Create a pod on each node and their Service, and tell whether all pods become ready."""
+    create = f"echo {quote(json.dumps(pods_and_service(name, story.nodes)))} | {_KUBECTL} create --validate=false -f -"
     return succeeds(
         story, "m1", f"{create} && kubectl wait --for=condition=Ready pod -l app={name} --timeout={seconds}s"
     )

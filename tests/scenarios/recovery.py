@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import replace
 from typing import Any
 
+from kr_lab.cuts import kept_cuts
 from kr_lab.state import load
 from scenarios.nodes import forget, succeeds
 from scenarios.runs import Run, lab, lab_up, play
@@ -27,15 +29,21 @@ $k wait deployment coredns --for=condition=Available --timeout=330s
 
 
 @contextmanager
-def on_a_lab(story: Story, keep: bool = False) -> Iterator[dict[str, Any]]:
-    """A healthy cluster, and its data. keep: it stays up after an exception."""
+def on_a_lab(story: Story, keep: bool = False, cut: int = 0) -> Iterator[dict[str, Any]]:
+    """A healthy cluster, and its data. keep: it stays up after an exception.
+
+    cut: instead, the cluster starts from that cut of an upgrade, and the data is that from before the upgrade.
+    """
     lab("down", "--name", story.lab)
     try:
-        lab_up(story)
+        if cut:
+            lab("up", "--name", story.lab, "--masters", str(len(story.masters)), "--cut", str(cut))
+        else:
+            lab_up(story)
         story.out.mkdir(parents=True, exist_ok=True)
         story.inventory.write_text(lab("inventory", "--name", story.lab), encoding="utf-8")
         forget(story)
-        yield json.loads(lab("snapshot-data", "--name", story.lab))
+        yield kept_cuts(len(story.masters)).data if cut else json.loads(lab("snapshot-data", "--name", story.lab))
         keep = False
     finally:
         if not keep:
@@ -49,7 +57,7 @@ def asked_for(run: Run) -> tuple[str, ...]:
 
 
 def repaired(
-    story: Story, most_runs: int = 5, answers: Callable[[Run], tuple[str, ...]] = asked_for
+    story: Story, most_runs: int = 5, answers: Callable[[Run], tuple[str, ...]] = asked_for, even_if_healthy: str = ""
 ) -> tuple[list[Run], tuple[str, ...]]:
     """Run recover-power-loss.yml as an operator would. Return the runs, and the operator's other actions.
 
@@ -57,6 +65,7 @@ def repaired(
     runs fsck where a corrupted file system is critical. If no node has an image any more, the operator imports the
     images on one of them: the lab has no registry. Where the report says that curl is missing, the operator installs
     it. Where it only says to wait, the operator waits. answers: the consents that the operator gives.
+    even_if_healthy: a consent that the operator also gives after a run that has ended with 0.
     """
     runs: list[Run] = []
     imported: tuple[str, ...] = ()
@@ -70,7 +79,7 @@ def repaired(
             {host for each in run.report["could_not_tell"] if each["lacks"] == "curl" for host in each["on"]}
         )
         is_stuck = number > 1 and _outcome(run) == _outcome(runs[-2])
-        if not run.rc:
+        if not run.rc and even_if_healthy not in (re.split("[=@]", name)[0] for name in asked):
             break
         if not (asked or (run.planned and not is_stuck) or corrupted or lacking):
             if is_stuck or "The cluster is still starting" not in run.text:

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from scenarios.story import ROOT
 
-__all__ = ["RESULTS", "append_row", "record", "recorded_as_passed"]
+__all__ = ["RESULTS", "append_row", "new_try", "record", "recorded_as_passed"]
 
 # Not in tests/scenarios: a change there makes memory.py forget what has passed.
 RESULTS = ROOT / "tests" / "results"
@@ -35,6 +35,14 @@ def append_row(path: Path, row: Mapping[str, str]) -> None:
         fcntl.flock(table, fcntl.LOCK_EX)
         head, *_ = csv.reader(table)
         csv.DictWriter(table, head, lineterminator="\n").writerow(row)
+
+
+def new_try(name: str) -> str:
+    """Return the name for a further try, whose output does not replace that of an earlier one."""
+    attempt = 1
+    while (ROOT / "tests" / "output" / f"{name}-{attempt}").exists():
+        attempt += 1
+    return f"{name}-{attempt}"
 
 
 def recorded_as_passed() -> dict[str, str]:

@@ -1,8 +1,9 @@
-"""A pod on each node of a 1+1 cluster, and whether their traffic arrives. It knows nothing of the product."""
+"""A pod on each node of a cluster, and whether their traffic arrives. It knows nothing of the product."""
 
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
 from functools import partial
 from shlex import quote
 
@@ -36,27 +37,28 @@ nsenter -t "$pid" -n python3 -Sc {program} "$(sed -n 's/^nameserver //p' /proc/$
 
 
 def pods_talk(story: Story, name: str, seconds: int) -> bool:
-    """Tell whether both pods reach each other, their Service, the API and DNS."""
-    end, objects = time.monotonic() + seconds, f"pod/{name}-m1 pod/{name}-w1 service/{name} service/kubernetes"
+    """Tell whether the pods reach each other, their Service, the API and DNS."""
+    end = time.monotonic() + seconds
+    objects = " ".join([*(f"pod/{name}-{node}" for node in story.nodes), f"service/{name}", "service/kubernetes"])
     *own, api = ask(story, "m1", f"kubectl get {objects} -o jsonpath='{{..podIP}} {{..clusterIP}}'").split()
     addresses = " ".join([*(f"{address}:8080" for address in own), f"{api}:443"])
     script = partial(_IN_POD.format, program=quote(_ASK), addresses=addresses)
-    while not all(succeeds(story, node, script(pod=f"{name}-{node}")) for node in NODES):
+    while not all(succeeds(story, node, script(pod=f"{name}-{node}")) for node in story.nodes):
         if time.monotonic() > end:
             return False
         time.sleep(3)
     return True
 
 
-def pods_and_service(name: str) -> dict[str, object]:
-    """Return a pod for each node, and a Service of both."""
+def pods_and_service(name: str, nodes: Sequence[str] = NODES) -> dict[str, object]:
+    """Return a pod for each node, and a Service of all."""
     labels = {"app": name}
     pod = {
         "tolerations": [{"key": "node-role.kubernetes.io/control-plane", "operator": "Exists"}],
         "terminationGracePeriodSeconds": 1,
         "containers": [{"name": "web", "image": "registry.k8s.io/kuberevive/web:1"}],
     }
-    specs = [("Pod", f"{name}-{node}", {**pod, "nodeSelector": {"kubernetes.io/hostname": node}}) for node in NODES]
+    specs = [("Pod", f"{name}-{node}", {**pod, "nodeSelector": {"kubernetes.io/hostname": node}}) for node in nodes]
     specs.append(("Service", name, {"selector": labels, "ports": [{"port": 8080}]}))
     items = [{"apiVersion": "v1", "kind": k, "metadata": {"name": n, "labels": labels}, "spec": s} for k, n, s in specs]
     return {"apiVersion": "v1", "kind": "List", "items": items}
