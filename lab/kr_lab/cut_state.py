@@ -8,11 +8,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from kr_lab.cluster import kubectl
 from kr_lab.etcd_file import bucket
-from kr_lab.host import LabError
 from kr_lab.state import Lab
-from kr_lab.workload import fingerprint
+from kr_lab.workload import fingerprint, read_objects
 
 __all__ = ["EMPTY", "api_state", "differences", "digest", "etcd_version", "file_state", "kubelet_files"]
 
@@ -55,14 +53,10 @@ def etcd_version(root: Path) -> dict[str, str]:
     }
 
 
-def api_state(lab: Lab) -> dict[str, str] | None:
-    """Map each object that kubeadm may write to a hash of its content. Return None if the API does not answer."""
-    try:
-        answer = kubectl(lab, "get", f"{_KINDS},{_CLUSTER_KINDS}", "-A", "-o", "json", timeout=4)
-    except LabError:
-        return None
+def api_state(lab: Lab) -> dict[str, str]:
+    """Map each object that kubeadm may write to a hash of its content."""
     state = {}
-    for item in json.loads(answer)["items"]:
+    for item in read_objects(lab, f"{_KINDS},{_CLUSTER_KINDS}", "-A")["items"]:
         metadata = item["metadata"]
         if _is_of_kubeadm(item):
             state[f"{item['kind']}/{metadata.get('namespace', '')}/{metadata['name']}"] = _written(item)

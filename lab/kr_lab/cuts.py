@@ -20,6 +20,8 @@ from kr_lab.workload import snapshot_data, snapshot_secrets
 __all__ = ["ORIGIN", "Cut", "Cuts", "copy_cut", "keep_cuts", "kept_cuts", "subnet_of_cuts"]
 
 ORIGIN = "v1.33"
+# At these lines the API may be down, and kubeadm has written nothing to it since the line before.
+_RESTARTS = ("[upgrade/staticpods]", "[upgrade/etcd]", "[apiclient]")
 
 
 @dataclass
@@ -98,7 +100,8 @@ def keep_cuts(lab: Lab, to: str) -> None:
     for line in progress(lab, Upgrade(to)):
         cuts.lines.append(line)
         _copy_disks(lab, work / "now")
-        api = api_state(lab) or api  # while no API server answers, kubeadm writes nothing there
+        if not line.text.startswith(_RESTARTS):
+            api = api_state(lab)
         before = _keep_line(lab, cuts, work, api, before)
     shutil.copy2(lab.home / "kubeconfig", work / "kubeconfig")
     (work / "cuts.json").write_text(json.dumps(asdict(cuts), indent=1) + "\n", encoding="utf-8")
@@ -129,15 +132,19 @@ def _mounted(lab: Lab, node: Node, folder: Path) -> Iterator[Path]:
         detach(place)
 
 
+def _state_of_copy(lab: Lab, node: Node, folder: Path) -> tuple[dict[str, str], dict[str, str]]:
+    with _mounted(lab, node, folder) as root:
+        return file_state(root), etcd_version(root)
+
+
 def _keep_line(lab: Lab, cuts: Cuts, work: Path, api: dict[str, str], before: dict[str, str]) -> dict[str, str]:
     """Keep the two states of the last line, unless they are known. Return the one with all of kubeadm's files."""
     now = work / "now"
     at_once, synced = dict(api), dict(api)
     behind = []
-    for node in lab.nodes:
+    copies = each(lambda node: _state_of_copy(lab, node, now), lab.nodes)
+    for node, (on_disk, versions) in zip(lab.nodes, copies, strict=True):
         written = file_state(lab.root(node))
-        with _mounted(lab, node, now) as root:
-            on_disk, versions = file_state(root), etcd_version(root)
         at_once |= {f"{node.name}:{name}": word for name, word in (on_disk | versions).items()}
         synced |= {f"{node.name}:{name}": word for name, word in (written | versions).items()}
         if on_disk != written:

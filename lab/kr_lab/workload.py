@@ -11,7 +11,7 @@ from kr_lab.cluster import kubectl
 from kr_lab.host import LAB_DIR, LabError
 from kr_lab.state import Lab
 
-__all__ = ["NAMESPACES", "apply_workload", "fingerprint", "snapshot_data", "snapshot_secrets"]
+__all__ = ["NAMESPACES", "apply_workload", "fingerprint", "read_objects", "snapshot_data", "snapshot_secrets"]
 
 NAMESPACES = ("shop", "bank")
 _KINDS = "secrets,configmaps,services,deployments.apps"
@@ -34,6 +34,11 @@ def fingerprint(item: dict[str, Any]) -> dict[str, str]:
         content = {"type": item.get("type"), "data": item.get("data"), "binaryData": item.get("binaryData")}
     else:
         content = {key: item[key] for key in ("spec", "rules", "roleRef", "subjects") if key in item}
+    if "template" in item.get("spec", {}):
+        # API servers up to 1.33 show this empty field, and later ones do not. An upgrade changes no object by that.
+        template = item["spec"]["template"]
+        metadata = {"creationTimestamp": None, **template.get("metadata", {})}
+        content["spec"] = {**item["spec"], "template": {**template, "metadata": metadata}}
     text = json.dumps(content, sort_keys=True, separators=(",", ":"))
     return {"uid": item["metadata"]["uid"], "sha256": hashlib.sha256(text.encode()).hexdigest()}
 
@@ -43,10 +48,10 @@ def snapshot_data(lab: Lab) -> dict[str, dict[str, str]]:
     snapshot = {}
     for kinds, name, where in _RIGHTS:
         for kind in kinds.split(","):
-            item = _read(lab, kind, name, *where)
+            item = read_objects(lab, kind, name, *where)
             snapshot[f"{item['kind']}/{item['metadata'].get('namespace', '')}/{name}"] = fingerprint(item)
     for space in NAMESPACES:
-        items = [_read(lab, "namespace", space), *_read(lab, _KINDS, "-n", space)["items"]]
+        items = [read_objects(lab, "namespace", space), *read_objects(lab, _KINDS, "-n", space)["items"]]
         for item in items:
             snapshot[f"{item['kind']}/{space}/{item['metadata']['name']}"] = fingerprint(item)
     return dict(sorted(snapshot.items()))
@@ -55,7 +60,7 @@ def snapshot_data(lab: Lab) -> dict[str, dict[str, str]]:
 def snapshot_secrets(lab: Lab) -> dict[str, dict[str, str]]:
     """Map ``namespace/name`` to the fingerprint of each Secret of the cluster, except those that expire."""
     secrets = {}
-    for item in _read(lab, "secrets", "-A")["items"]:
+    for item in read_objects(lab, "secrets", "-A")["items"]:
         name = f"{item['metadata']['namespace']}/{item['metadata']['name']}"
         # kubeadm-certs belongs to a bootstrap token, and goes with it.
         if item["type"] != "bootstrap.kubernetes.io/token" and name != "kube-system/kubeadm-certs":
@@ -63,7 +68,7 @@ def snapshot_secrets(lab: Lab) -> dict[str, dict[str, str]]:
     return secrets
 
 
-def _read(lab: Lab, *arguments: str, seconds: float = 60) -> Any:
+def read_objects(lab: Lab, *arguments: str, seconds: float = 60) -> Any:
     """Return parsed ``kubectl get`` output. Retry while the balancer has no ready apiserver, as on a busy host."""
     deadline = time.monotonic() + seconds
     while True:

@@ -15,6 +15,7 @@ from kr_lab.etcd_file import bucket
 from kr_lab.held import held_lines
 from kr_lab.host import LabError
 from kr_lab.upgrade import Line, Upgrade, is_meant
+from kr_lab.workload import fingerprint
 from scenarios import recovery, upgrade_watched, upgrades
 from scenarios.runs import Run
 from scenarios.story import Story
@@ -169,6 +170,16 @@ def test_states_differ_by_what_kubeadm_writes_and_by_nothing_else(tmp_path):
         "~/var/lib/kubelet/config.yaml",
         "+/var/lib/kubelet/kubeadm-flags.env",
     ]
+
+
+def test_a_deployment_is_the_same_although_a_newer_api_server_omits_an_empty_field():
+    def shown(**metadata):
+        return fingerprint(
+            {"kind": "Deployment", "metadata": {"uid": "1"}, "spec": {"template": {"metadata": metadata}}}
+        )
+
+    assert shown(creationTimestamp=None, labels={"app": "web"}) == shown(labels={"app": "web"})
+    assert shown(labels={"app": "web"}) != shown(labels={"app": "other"})
 
 
 def test_a_bucket_is_read_as_of_the_last_transaction():
