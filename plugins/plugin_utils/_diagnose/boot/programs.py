@@ -209,7 +209,7 @@ def blamed_on_update(machine: Machine, rejection: Difference, *, is_in_use: bool
     if not newer or rejection.effect != "fails":
         return rejection
     if not is_in_use and program is not None and program.changed:
-        paths = (change.path for change in rejection.corrections if isinstance(change, ChangeLines))
+        paths = (change.target for change in rejection.corrections if isinstance(change, ChangeLines))
         if any(machine.boot.has_changed_after(path, program.changed) for path in paths):
             return rejection
     return Difference(KUBELET_AHEAD, f"the kubelet would start as {newer}, and {rejection.summary}", derive=unchanged)

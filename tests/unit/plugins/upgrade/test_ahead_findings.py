@@ -198,6 +198,8 @@ def test_check_reboot_keeps_the_old_flag_of_a_newer_kubelet_that_already_exits(u
     cluster = with_boot(with_boot(cluster, processes={}), processes=running)
     cluster = with_boot(cluster, tests={"kubelet": Output(123, FAILED.format(NO_FLAG.format("node-ip")))})
     assert ("--node-ip" in changes(cluster)) == is_removed
+    blamed = "boot.setting_rejected" if is_removed else AHEAD
+    assert any(line.startswith(f"critical {blamed}") and "--node-ip" in line for line in answer(cluster))
 
 
 def ahead(repositories=(), running="1.33.4", **package):
