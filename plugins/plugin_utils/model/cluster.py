@@ -46,6 +46,7 @@ from .._inspect.rbac.rbac import RbacFacts
 from .._inspect.runtime.layers import ImageDamage
 from .._inspect.runtime.runtime import RuntimeFacts
 from .._inspect.site_checks.site import SiteResult
+from .._inspect.upgrade.ahead_programs import Programs
 from .._inspect.upgrade.dropped_files import Accepted
 from .._inspect.upgrade.upgrade import UpgradeFacts
 from .._inspect.volumes.volume_state import VolumeState
@@ -124,6 +125,8 @@ class Node:
     paces: dict[str, str] | None = None
     # What decides whether a start of its kubelet does harm; only read for a step that may set one off.
     admission: Admission | None = None
+    # The versions and packages of its kubelet and containerd; only read if a fact hints that they do not fit.
+    programs: Programs | None = field(default=None, metadata=OPTIONAL)
     # What its components wait for; only measured if their slowness would explain a failure.
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
     # What its programs accept of the edits that an upgrade has dropped; only read if there are any.
