@@ -23,7 +23,8 @@ argument_specs:
           - The consents that you give.
           - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(config.revert),
             C(etcd.key_delete), C(host.gone=HOST), C(kubelet.manifest_shadowed), C(node.end_maintenance), C(node.register),
-            C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes), C(volume.wrong_disk=HOST:VOLUME).'
+            C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes), C(upgrade.put_back),
+            C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:

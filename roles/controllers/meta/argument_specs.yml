@@ -16,7 +16,8 @@ argument_specs:
             C(host.gone=HOST), C(host.trial_take_back), C(network.delete_pod), C(network.pod_resolver_outdated),
             C(network.replace_pods), C(node.end_maintenance), C(node.end_pods), C(node.free_pods=HOST), C(node.gone=HOST),
             C(node.is_off=HOST), C(node.register), C(node.restart_kubelet), C(node.volume_stuck), C(object.change=OBJECT),
-            C(pki.stored_token_rejected), C(repair.apply=stalled_restart), C(volume.wrong_disk=HOST:VOLUME), C(workload.pod_failed).'
+            C(pki.stored_token_rejected), C(repair.apply=stalled_restart), C(upgrade.put_back), C(volume.wrong_disk=HOST:VOLUME),
+            C(workload.pod_failed).'
         type: list
         elements: str
       kuberevive_accept:

@@ -182,8 +182,8 @@ def _earlier_copies(file: ReplacedFile, component: str) -> list[Copy]:
         with suppress(ValueError):  # a power cut may have damaged either file
             version = version_of(copy.text, component)
             if version <= version_of(file.text, component):
-                ranked.append((version, copy.replaced, copy))
-    return [copy for __, __, copy in sorted(ranked, key=lambda entry: entry[:2], reverse=True)]
+                ranked.append(((version, copy.replaced), copy))
+    return [copy for __, copy in sorted(ranked, key=lambda entry: entry[0], reverse=True)]
 
 
 def _is_untouched(copy: Copy, component: str, files: Iterable[ReplacedFile]) -> bool:
