@@ -157,12 +157,17 @@ def lost_rows(lab: Lab) -> int:
     return len(set(acknowledged) - set(kubectl(lab, *query).split())) + reused
 
 
+def is_shut_down(data: Path) -> bool:
+    """Tell whether the PostgreSQL server with this data directory has stopped cleanly, as a primary or as a replica."""
+    control = subprocess.check_output([_BIN / "pg_controldata", data], text=True, env={"LC_ALL": "C"})
+    return bool(re.search(r"cluster state: +shut down( in recovery)?\n", control))
+
+
 def stopped(lab: Lab) -> Stopped:
     """Read from the shared storage how the databases have ended."""
     (data,) = lab.san.glob("volumes/*/pg")
-    control = subprocess.check_output([_BIN / "pg_controldata", data], text=True, env={"LC_ALL": "C"})
     (ledger,) = lab.san.glob("volumes/*/ledger")
-    return Stopped(bool(re.search(r"cluster state: +shut down\n", control)), ledger.read_text().endswith(" stop\n"))
+    return Stopped(is_shut_down(data), ledger.read_text().endswith(" stop\n"))
 
 
 def command(lab: Lab, *words: str) -> list[str]:

@@ -186,6 +186,12 @@ TERMS = {
         needs=("certainty that this node is off",),
         stays="etcd is not restored",
     ),
+    "etcd.primary_outdated": Terms(
+        does="restore etcd although it makes the listed pods the primaries of their databases, and these do not run",
+        risks=("if another server has taken that role since, the database may discard all that only it has stored",),
+        needs=("a dump of the database, from the server that runs now",),
+        stays="etcd is not restored",
+    ),
     "etcd.quorum_restore=HOST": Terms(
         does="continue with the etcd data of {} alone, or with what can be salvaged of it",
         loses=("changes that only other members had stored, or that are destroyed",),

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
 from .._inspect.etcd.placed import Placed, StoredClaim, StoredPod, StoredSet, StoredVolume
+from .._inspect.pods.roles import names_a_primary
 from .cipher import Keys, NoKey
 from .objects import kind_of, name_of
 from .salvage import newest
@@ -89,6 +90,11 @@ def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
         inline = tuple(volume for volume, claim in volumes.items() if not claim)
         host_paths = tuple(filter(None, (text(volume, 2, 1, 1) for volume in repeated(spec, 1))))
         found.pods[uid] = StoredPod(name, text(spec, 10), claims, inline, host_paths)
+        if claims:
+            found.graces[name] = number(parse_message(data, spec), 4)
+        if claims and names_a_primary(text(label, 2) for label in repeated(metadata, 11)):
+            containers = (text(container, 8) for container in repeated(at(whole, 3), 8))
+            found.primaries[uid] = tuple(container.rpartition("/")[2] for container in containers)
     elif kind == "persistentvolumeclaims":
         found.claims[name] = StoredClaim(uid, text(spec, 3))
     elif kind == "persistentvolumes":

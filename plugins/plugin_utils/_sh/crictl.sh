@@ -2,10 +2,17 @@
 # Wrappers around crictl for any CRI runtime at KR_ARG_SOCKET. The files in runtime/ use them.
 # Optional: socket
 
-kr_cri() { kr_limit 40 crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@" </dev/null; }
+# kr_cri_within SECONDS ARGUMENT…: run crictl.
+kr_cri_within() {
+  local most
+  most=$1
+  shift
+  kr_limit "$most" crictl --runtime-endpoint "unix://$KR_ARG_SOCKET" "$@" </dev/null
+}
+kr_cri() { kr_cri_within 40 "$@"; }
 kr_cri_answers() { kr_have crictl && kr_cri version >/dev/null 2>&1; }
 kr_cri_running() { kr_cri ps -q --name "^$1\$" --state Running --label io.kubernetes.pod.namespace=kube-system; }
-kr_cri_stop() { kr_cri stop -t 30 "$1" >/dev/null; }
+kr_cri_stop() { kr_cri_within $((${2:-30} + 10)) stop -t "${2:-30}" "$1" >/dev/null; }
 kr_cri_containers() { kr_cri pods -q && kr_cri ps -aq; }
 kr_cri_of_pods() { kr_cri ps -q --state Running; }
 kr_cri_describe() { kr_cri inspect "$1" | tr -d '\n'; echo; }

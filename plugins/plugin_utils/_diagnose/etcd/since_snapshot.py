@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from ..._inspect.etcd.placed import Placed, StoredPod
@@ -13,6 +13,7 @@ from ...model import Cluster, Node, once
 from ..common.enumerations import briefly
 from ..common.node_gates import is_gone
 from ..views.leases import names_of
+from .primaries import Primary, line_of, primaries_of
 
 __all__ = ["Changes", "EmptyClaim", "NewPod", "changes_since", "lines_of"]
 
@@ -61,6 +62,9 @@ class Changes:
     unseen: tuple[str, ...] = ()
     # The snapshot's pods with a shared volume that have left their node, and may be on one of those hosts.
     missing: tuple[str, ...] = ()
+    primaries: tuple[Primary, ...] = ()
+    # The names of the snapshot's pods with a claim -> their grace periods in seconds.
+    graces: dict[str, int] = field(default_factory=dict)
 
 
 @once
@@ -86,7 +90,10 @@ def changes_since(cluster: Cluster, host: str, path: str) -> Changes | None:
                 pods.append(NewPod(node.name, pod.uid, pod.name, volumes, tuple(unknown), by_name.get(pod.name)))
     claims = {claim.name: claim for pod in pods if pod.unknown for claim in _empty_claims(pod, placed)}
     missing = tuple(_missing(placed, seen, pods)) if unseen else ()
-    return Changes("", tuple(pods), tuple(claims.values()), unseen, missing)
+    running = {node.name: node.running for node in seen if node.running is not None}
+    gone = {name for node in (*cluster.nodes, *cluster.unseen) if is_gone(node, cluster) for name in names_of(node)}
+    primaries = tuple(primaries_of(placed, running, gone))
+    return Changes("", tuple(pods), tuple(claims.values()), unseen, missing, primaries, placed.graces)
 
 
 def _with_volumes(node: Node, by_path: dict[str, str]) -> Iterator[tuple[NodePod, tuple[str, ...]]]:
@@ -141,6 +148,7 @@ def lines_of(changes: Changes) -> Iterator[str]:
         when = "" if claim.is_started else " once its pod is wanted again"
         yield f"the claim {claim.name} {fate}{when}; its data is now on {briefly(claim.pod.unknown)}"
     yield from (f"{pod} has left its node, and may still run on {briefly(changes.unseen)}" for pod in changes.missing)
+    yield from map(line_of, changes.primaries)
     named = {claim.pod for claim in changes.claims}
     for pod in (pod for pod in changes.pods if pod.unknown and pod not in named):
         yield (

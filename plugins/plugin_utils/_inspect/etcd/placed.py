@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ...codec import OPTIONAL
+
 __all__ = ["Placed", "StoredClaim", "StoredPod", "StoredSet", "StoredVolume"]
 
 
@@ -56,3 +58,7 @@ class Placed:
     claims: dict[str, StoredClaim] = field(default_factory=dict)
     volumes: dict[str, StoredVolume] = field(default_factory=dict)
     sets: dict[str, StoredSet] = field(default_factory=dict)
+    # The UID of each pod with a claim that a label calls the primary -> the IDs of its containers.
+    primaries: dict[str, tuple[str, ...]] = field(default_factory=dict, metadata=OPTIONAL)
+    # The name of each pod with a claim -> its grace period in seconds.
+    graces: dict[str, int] = field(default_factory=dict, metadata=OPTIONAL)

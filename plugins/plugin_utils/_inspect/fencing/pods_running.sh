@@ -1,6 +1,6 @@
 # shellcheck shell=sh
-# Prints the pods of this node, which of them run, and their lasting volumes. KR_ARG_ROOT is the kubelet's directory.
-# Only reads, and looks into no volume, because that may hang.
+# Prints the pods of this node, which of them run, their containers, and their lasting volumes. KR_ARG_ROOT is the
+# kubelet's directory. Only reads, and looks into no volume, because that may hang.
 # Needs: pod_processes.sh
 # Requires: root
 read -r kr_boot </proc/sys/kernel/random/boot_id
@@ -8,6 +8,8 @@ echo "boot $kr_boot"
 ! kr_find_own kubelet || echo kubelet
 kr_found=$(kr_pod_processes) || kr_fail "the processes could not be listed"
 printf '%s\n' "$kr_found" | awk 'NF && !seen[$1]++ { print "runs", $1 }'
+printf '%s\n' "$kr_found" | awk 'NF { print "/proc/" $2 "/cgroup" }' | xargs -r grep -hsoE '[0-9a-f]{64}' |
+  awk '!seen[$0]++ { print "container", $0 }'
 awk '
   $3 == "tmpfs" { next }
   match($2, /\/pods\/[0-9a-f-]+\/volumes\/[^\/]+\/[^\/]+/) {

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import NamedTuple
+
+from ...codec import OPTIONAL
 
 __all__ = ["NodePod", "PodVolume", "Running", "parse"]
 
@@ -40,6 +42,8 @@ class Running:
     pods: tuple[NodePod, ...] = ()
     # The mount points at which storage drivers have staged volumes.
     staged: tuple[str, ...] = ()
+    # The IDs of the containers that have a process.
+    containers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
 
 
 def parse(lines: Iterable[str]) -> Running:
@@ -61,4 +65,5 @@ def parse(lines: Iterable[str]) -> Running:
         has_kubelet=bool(of("kubelet", 0)),
         pods=tuple(NodePod(uid, names.get(uid, uid), uid in running, tuple(volumes.get(uid, ()))) for uid in uids),
         staged=tuple(point for (point,) in of("staged", 1)),
+        containers=tuple(container for (container,) in of("container", 1)),
     )

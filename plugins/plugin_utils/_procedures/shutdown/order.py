@@ -57,7 +57,7 @@ def steps_for(turns: Iterable[Turn]) -> tuple[Step, ...]:
         until += share
         stop, unmount = applications, volumes
         if number:
-            stop = stop._replace(name=f"servers_{number}", title="stop the pods that may serve those volumes")
+            stop = stop._replace(name=f"servers_{number}", title="stop the replicas and storage servers of those pods")
             unmount = unmount._replace(name=f"volumes_{number}")
         rounds += [stop._replace(until=until - share * for_unmounts), unmount._replace(until=until)]
     return (controllers, *rounds, *later)

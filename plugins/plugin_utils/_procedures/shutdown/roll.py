@@ -13,6 +13,7 @@ from ..._actions.step_base import StepBase
 from ..._inspect.applications.owners import of_replica_sets
 from ..._inspect.applications.tables import LOOSE_SETS, named, rows_of
 from ..._inspect.lists import Listed, read_lists, why_unread
+from ..._inspect.pods.roles import names_a_primary
 from ..._inspect.shutdown import Ran
 from ..._repair.clients.api_access import asking_args
 from .survey import inspected
@@ -43,6 +44,8 @@ class PodFacts:
     behind: dict[str, tuple[str, ...]] = field(default_factory=dict)
     # UID -> the apiVersion of the controller.
     api_versions: dict[str, str] = field(default_factory=dict)
+    # The UIDs of the pods with a claim that a label calls the primary.
+    primaries: set[str] = field(default_factory=set)
 
 
 @dataclass(frozen=True)
@@ -93,6 +96,8 @@ def pod_facts_in(text: str) -> PodFacts | None:
             facts.api_versions[uid] = pod["api_version"][0]
         if "sidecar" in pod:
             facts.sidecars[uid] = tuple(pod["sidecar"])
+        if "claim" in pod and names_a_primary(pod.get("label", ())):
+            facts.primaries.add(uid)
         if "host_network" not in pod:
             for address in pod.get("address", ()):  # a pod that has ended keeps its address
                 facts.behind[address] = (*facts.behind.get(address, ()), uid)

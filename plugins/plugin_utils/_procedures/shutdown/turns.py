@@ -1,17 +1,19 @@
 """In which round of a shutdown each pod stops, and in which order its containers stop. Pure.
 
 The applications are round 0. A pod that provides a volume stops in a later round than each pod that has mounted the
-volume. The storage that stands on nothing else in the cluster stops after all rounds, and the system pods after that.
+volume, and a database's replica in a later round than its primary. The storage that stands on nothing else in the
+cluster stops after all rounds, and the system pods after that.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 
 from ..._diagnose.common.grouping import grouped
+from ..._inspect.pods.roles import family_of
 from .roll import PodFacts
 from .survey import Container, Mount, Survey
 
@@ -54,6 +56,10 @@ class _Pod:
         return self.containers[0].namespace
 
     @property
+    def family(self) -> str:
+        return family_of(f"{self.namespace}/{self.containers[0].pod}")
+
+    @property
     def remote(self) -> list[Mount]:
         return [mount for mount in self.mounts if mount.kind == "remote"]
 
@@ -87,6 +93,8 @@ def turns(
         last = "control_plane" if pod.host in central else "workers"
         found[uid] = _earliest(pod, uid in users, named, of_drivers, last)
     earliest = {uid: turn for uid, turn in found.items() if isinstance(turn, int)}
+    for replica, primary in _replicas(pods, facts):
+        users.setdefault(replica, set()).add(primary)
     # A FUSE mount does not tell who stores its data. So any pod may do that, unless it depends on such a mount itself.
     on_fuse = {uid for uid in earliest if any(map(_hides_server, pods[uid].remote))}
     rounds = _rounds(earliest, users)
@@ -132,6 +140,18 @@ def _users(mounts: Iterable[Mount], pods: Mapping[str, _Pod], facts: PodFacts) -
         for provider in set(providers) - {mount.uid}:
             users.setdefault(provider, set()).add(mount.uid)
     return users
+
+
+def _replicas(pods: Mapping[str, _Pod], facts: PodFacts) -> Iterator[tuple[str, str]]:
+    """Yield each replica of a database with its primary.
+
+    A primary that outlives its replicas cannot finish a synchronous commit, and keeps its last writes to itself.
+    """
+    families = grouped((pod.family, uid) for uid, pod in pods.items() if pod.family)
+    for primary in facts.primaries & pods.keys():
+        for uid in families.get(pods[primary].family, ()):
+            if uid not in facts.primaries:
+                yield uid, primary
 
 
 def _earliest(pod: _Pod, has_users: bool, named: Collection[str], of_drivers: Collection[str], last: str) -> Turn:

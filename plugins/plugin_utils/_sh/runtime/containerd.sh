@@ -58,9 +58,10 @@ kr_rt_running() {
     grep -Fx -e "$(kr_ctr_tasks)"
 }
 kr_rt_stop() {
-  if [ "$KR_CLIENT" = crictl ]; then kr_cri_stop "$1"; return; fi
+  if [ "$KR_CLIENT" = crictl ]; then kr_cri_stop "$@"; return; fi
   kr_ctr 40 tasks kill -s TERM "$1" >/dev/null 2>&1
-  kr_wait 30 "the container to exit after TERM" kr_ctr_ended "$1" || kr_ctr 40 tasks kill -s KILL "$1" >/dev/null 2>&1
+  kr_wait "${2:-30}" "the container to exit after TERM" kr_ctr_ended "$1" ||
+    kr_ctr 40 tasks kill -s KILL "$1" >/dev/null 2>&1
 }
 kr_rt_containers() { kr_ctr 30 containers ls -q; }
 kr_rt_of_pods() {

@@ -17,7 +17,7 @@ kr_rt_before_start() { :; }
 
 kr_rt_find_client() { kr_cri_answers && KR_CLIENT=crictl; }
 kr_rt_running() { kr_cri_running "$1"; }
-kr_rt_stop() { kr_cri_stop "$1"; }
+kr_rt_stop() { kr_cri_stop "$@"; }
 kr_rt_containers() { kr_cri_containers; }
 kr_rt_of_pods() { kr_cri_of_pods; }
 kr_rt_describe() { kr_cri_describe "$1"; }

@@ -20,7 +20,7 @@ kr_rt_find_client() { kr_have docker && KR_CLIENT=docker; }
 kr_rt_running() {
   kr_docker 40 ps -q --no-trunc -f "name=^k8s_$1_" -f label=io.kubernetes.pod.namespace=kube-system -f status=running
 }
-kr_rt_stop() { kr_docker 40 stop -t 30 "$1" >/dev/null; }
+kr_rt_stop() { kr_docker $((${2:-30} + 10)) stop -t "${2:-30}" "$1" >/dev/null; }
 kr_rt_containers() { kr_docker 30 ps -aq --no-trunc; }
 kr_rt_of_pods() { kr_docker 10 ps -q --no-trunc -f label=io.kubernetes.docker.type=container; }
 kr_rt_describe() { kr_docker 10 inspect --format '{{json .}}' "$1"; }

@@ -13,8 +13,8 @@ kr_rt_before_start() { :; }
 kr_rt_find_client() { kr_cri_answers && KR_CLIENT=crictl; }
 # kr_rt_running NAME: print the IDs of the running containers of that name in kube-system.
 kr_rt_running() { kr_cri_running "$1"; }
-# kr_rt_stop ID: stop a container with TERM, and with KILL after 30 s.
-kr_rt_stop() { kr_cri_stop "$1"; }
+# kr_rt_stop ID [SECONDS]: stop a container with TERM, and with KILL after that time, by default 30 s.
+kr_rt_stop() { kr_cri_stop "$@"; }
 # kr_rt_containers: print the IDs of all containers and sandboxes, running or not.
 kr_rt_containers() { kr_cri_containers; }
 # kr_rt_of_pods: print a line for each running container of a pod: its ID, and what else kr_rt_describe needs.

@@ -105,7 +105,7 @@ def test_a_rejected_connection_is_a_sign_of_life_too(machine, said, signs):
 def test_pods_are_found_by_their_processes_and_directories(machine):
     root = machine.root
     processes = {
-        1: ("db", "0::/kubepods.slice/kubepods-burstable-podaa_01.slice/cri-containerd-1.scope"),
+        1: ("db", f"0::/kubepods.slice/kubepods-burstable-podaa_01.slice/cri-containerd-{'1' * 64}.scope"),
         2: ("pause", "4:memory:/kubepods/besteffort/podaa-02/f00"),
         3: ("etcd", "0::/kubepods/burstable/pod0123456789abcdef/f00"),
         4: ("a b", "4:memory:/kubepods/podaa-03/f00"),
@@ -124,6 +124,7 @@ def test_pods_are_found_by_their_processes_and_directories(machine):
         (root / path).write_text(f"{text}\n")
     machine.places = {"/proc/[0-9]* |": f"{root}/proc/[0-9]* |", "/proc/self/mounts": root / "mounts"}
     machine.places["/var/log/pods"] = root / "log"
+    machine.places['"/proc/" $2'] = f'"{root}/proc/" $2'
     running = parse(machine.run("pods_running.sh", root=root / "k").rest)
     assert running.pods == (
         NodePod("aa-01", "shop/db-0", True, (PodVolume("pv-1", True, False), PodVolume("pv-2", False, True))),
@@ -131,3 +132,4 @@ def test_pods_are_found_by_their_processes_and_directories(machine):
         NodePod("aa-03", "aa-03", is_running=True),
     )
     assert (running.staged, len(running.boot)) == (("/k/plugins/kubernetes.io/x",), 36)
+    assert running.containers == ("1" * 64,)

@@ -88,6 +88,19 @@ def test_a_chain_of_servers_stops_from_its_top():
     assert found == {"desk": 0, "db": 0, "samba": 1, "share": 2, "engine": "storage"}
 
 
+def test_the_replicas_of_a_database_stop_after_its_primary_and_before_their_storage():
+    servers = [pod(name, "nfs4") for name in ("db-1", "db-2", "db-13", "cache-0", "db-pooler-1")]
+    surveys = (*servers, pod("db-3", space="other"), _SHARE)
+    found = turns(surveys, PodFacts(primaries={"0-db-2", "0-ended-1"}), (), ())
+    later = {uid: turn for uid, turn in found.items() if turn}
+    assert later == {"0-db-1": 1, "0-db-13": 1, "0-share": 2}
+
+
+def test_servers_that_all_have_the_label_of_a_primary_stop_together():
+    found = turns((pod("index-0"), pod("index-1")), PodFacts(primaries={"0-index-0", "0-index-1"}), (), ())
+    assert set(found.values()) == {0}
+
+
 def test_a_share_manager_without_a_client_still_stops_before_its_disk():
     assert turns_of(_SHARE, _ENGINE) == {"share": 1, "engine": "storage"}
 
@@ -147,11 +160,15 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
     lists = {
         "pods": [
             {
-                "metadata": {"uid": "0-a", "ownerReferences": owners},
-                "spec": {"initContainers": starters},
+                "metadata": {"uid": "0-a", "ownerReferences": owners, "labels": {"app": "pg", "a.io/role": "primary"}},
+                "spec": {"initContainers": starters, "volumes": [{"persistentVolumeClaim": {"claimName": "pg-1"}}]},
                 "status": {"podIPs": [{"ip": "10.244.0.5"}]},
             },
-            {"metadata": {"uid": "0-b"}, "spec": {"hostNetwork": True}, "status": {"podIPs": [{"ip": "10.0.0.21"}]}},
+            {
+                "metadata": {"uid": "0-b", "labels": {"role": "master"}},
+                "spec": {"hostNetwork": True},
+                "status": {"podIPs": [{"ip": "10.0.0.21"}]},
+            },
         ],
         "services": [{**named, "spec": {"clusterIP": "10.96.0.9", "clusterIPs": ["10.96.0.9"]}}],
         "endpoints": [{**named, "subsets": [{"notReadyAddresses": [{"targetRef": {"uid": "0-b"}}]}]}],
@@ -169,5 +186,6 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
         {"0-a": ("proxy",)},
         {"10.244.0.5": ("0-a",), "10.96.0.9": ("0-b",)},
         {"0-a": "postgresql.cnpg.io/v1"},
+        {"0-a"},
     )
     assert pod_facts_in("row uid=0-a\n@code=000") is None

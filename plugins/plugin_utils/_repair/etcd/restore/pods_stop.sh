@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # KR_ARG_DO is stop: stops the kubelet, so that it starts nothing again, and then the containers of the pods with the
-# UIDs KR_ARG_UIDS. Or start: starts the kubelet again.
+# UIDs KR_ARG_UIDS, which get KR_ARG_GRACE seconds. Or start: starts the kubelet again.
 # Needs: pod_processes.sh
-# Requires: do runtime uids
+# Requires: do grace runtime uids
 
 kr_pids_left() { kr_pod_processes | grep -F -e "$KR_ARG_UIDS" | cut -d ' ' -f 2; }
 kr_none_left() { [ -z "$(kr_pids_left)" ]; }
@@ -22,7 +22,7 @@ kr_pods_stop() {
   if kr_rt_find_client; then
     (
       for id in $(for pid in $(kr_pids_left); do grep -soE '[0-9a-f]{64}' "/proc/$pid/cgroup"; done | sort -u)
-      do kr_rt_stop "$id" >/dev/null 2>&1 & done
+      do kr_rt_stop "$id" "$KR_ARG_GRACE" >/dev/null 2>&1 & done
       wait
     )
   fi
@@ -31,9 +31,9 @@ kr_pods_stop() {
     kr_none_left || kill -s "$signal" $(kr_pids_left) 2>/dev/null
     ! kr_wait 30 "the pods to end" kr_none_left || break
   done
-  kr_none_left || kr_fail "a pod that has moved does not end, so its volume could get a second writer"
+  kr_none_left || kr_fail "a pod does not end, so its data could get a second writer"
   kr_limit 60 sync
-  kr_did "stopped the pods whose names or volumes the restored data gives to others"
+  kr_did "stopped the pods whose names, volumes or roles the restored data gives to others"
 }
 
 kr_pods_start() {

@@ -1,4 +1,4 @@
-"""Stops the pods that have moved since a snapshot, and keeps their kubelets stopped until etcd is restored."""
+"""Stops the pods that conflict with a snapshot, and keeps their kubelets stopped until etcd is restored."""
 
 from __future__ import annotations
 
@@ -25,11 +25,14 @@ class Stopped:
 
     def stop(self) -> Iterator[StepResult]:
         """Stop the pods, and the kubelets that would start them again."""
-        for host, args in self._rivals.items():
-            answer = self._work.pipe(_SCRIPT, {**args, "do": "stop"}, 300, at=host)
+        first = [(host, args["first"]) for host, args in self._rivals.items() if args["first"]]
+        others = [(host, args["uids"]) for host, args in self._rivals.items() if args["uids"] != args["first"]]
+        for host, uids in (*first, *others):
+            args = self._rivals[host]
+            answer = self._work.pipe(_SCRIPT, {**args, "uids": uids, "do": "stop"}, 270 + args["grace"], at=host)
             if answer.values.get("was_on"):
                 self._hosts.append(host)
-            yield self._work.outcome(answer, f"stop the pods that have moved to {host}")
+            yield self._work.outcome(answer, f"stop the pods on {host} that conflict with the restored data")
 
     def start(self, only: str = "") -> Iterator[StepResult]:
         """Start these kubelets again, or only that of one host."""

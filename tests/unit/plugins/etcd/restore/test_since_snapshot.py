@@ -34,6 +34,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.placem
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
 
+STOP = {"runtime": "", "uids": ["a"], "first": [], "grace": 30}
 LATER = "pvc-00000000-0000-4000-8000-000000000002"
 
 
@@ -41,9 +42,9 @@ def text(field, value):
     return coded(field, value.encode())
 
 
-def stored(kind, name, spec, uid="", status=b""):
+def stored(kind, name, spec, uid="", status=b"", labels=b""):
     space, _, own = name.rpartition("/")
-    metadata = coded(1, text(1, own) + text(3, space) + text(5, uid or f"old-{own}"))
+    metadata = coded(1, text(1, own) + text(3, space) + text(5, uid or f"old-{own}") + labels)
     return f"/registry/{kind}/{name}".encode(), b"k8s\0" + coded(2, metadata + coded(2, spec) + coded(3, status))
 
 
@@ -169,6 +170,89 @@ def test_a_writer_that_may_have_moved_to_an_unreachable_node_needs_a_consent(pod
     assert list(dangers(changes, cluster)) == ["etcd.pods_unseen"] * asks
 
 
+def server(name, on, role, claim="data"):
+    """A pod of a database with a grace period of half an hour, whose container has the ID first-NAME."""
+    volumes = coded(1, text(1, "data") + coded(2, coded(10, text(1, claim)))) if claim else b""
+    status = text(1, "Running") + coded(8, text(8, f"containerd://first-{name}"))
+    labels = coded(11, text(1, "app") + text(2, "db")) + coded(11, text(1, "some.io/role") + text(2, role))
+    return stored("pods", f"shop/{name}", volumes + coded(4, 1800) + text(10, on), status=status, labels=labels)
+
+
+def pair(role="primary"):
+    return server("db-1", "w1", role), server("db-2", "w2", "replica")
+
+
+FIRST, SECOND = runs("db-1", uid="old-db-1"), runs("db-2", uid="old-db-2")
+
+
+def stopped_first(changes, cluster):
+    return {host: args["first"] for host, args in rivals_of(changes, cluster).items()}
+
+
+@pytest.mark.parametrize("role", ["primary", "master", "Leader", "PRIMARY"])
+def test_a_server_that_may_have_become_the_primary_is_stopped_and_the_earlier_primary_is_not(role):
+    changes, cluster = compared(pair(role), w1=[FIRST], w2=[SECOND, runs("db-pooler-x", uid="old-db-pooler-x")])
+    ((host, args),) = rivals_of(changes, cluster).items()
+    assert (host, args["uids"], args["first"], args["grace"]) == ("w2", ["old-db-2"], ["old-db-2"], 240)
+    assert "makes shop/db-1 the primary, and it has restarted since" in next(lines_of(changes))
+    assert dangers(changes, cluster) == {}
+
+
+def test_no_replica_is_stopped_while_the_primary_has_its_containers_of_the_snapshot():
+    first = replace(node("w1"), running=Running(pods=(FIRST,), containers=("first-db-1",)))
+    changes, cluster = compared(pair(), first, w2=[SECOND])
+    assert (rivals_of(changes, cluster), dangers(changes, cluster)) == ({}, {})
+    assert "shop/db-2 will not be stopped" in next(lines_of(changes))
+
+
+@pytest.mark.parametrize(
+    "objects",
+    [
+        pair("replica"),
+        (server("db-1", "w1", "master"), server("db-2", "w2", "master")),  # a role that all pods of a template have
+        (server("db-1", "w1", "leader", claim=""), server("db-2", "w2", "follower", claim="")),
+    ],
+)
+def test_pods_without_one_primary_or_without_data_keep_running(objects):
+    assert rivals_of(*compared(objects, w1=[FIRST], w2=[SECOND])) == {}
+
+
+def test_the_successor_of_a_single_master_is_no_other_server():
+    changes, _ = compared([server("cache-5d-abcde", "w1", "master")], w1=[runs("cache-5d-fghij")])
+    assert changes.primaries == ()
+
+
+def test_a_server_that_the_snapshot_lacks_may_be_the_primary_too():
+    assert stopped_first(*compared(pair(), w1=[FIRST], w2=[runs("db-3", LATER)])) == {"w2": ["new-db-3"]}
+
+
+def test_a_possible_primary_stops_before_its_replica_whose_pod_was_replaced():
+    calls = []
+
+    def answers(_, args, host):
+        calls.append((host, args["uids"]))
+        return ""
+
+    rivals = rivals_of(*compared(pair(), w1=[runs("db-1")], w2=[runs("db-2")]))
+    assert not any(part.failed for part in Stopped(Work(answers), dict(sorted(rivals.items()))).stop())
+    assert calls == [("w2", ["new-db-2"]), ("w1", ["new-db-1"])]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "allow", "asks"),
+    [
+        (replace(node("w1"), running=Running(pods=(FIRST._replace(is_running=False),))), SECOND, (), True),
+        (replace(OFF, name="w1"), SECOND, (), True),
+        (replace(OFF, name="w1"), SECOND, ("etcd.primary_outdated",), False),
+        (replace(OFF, name="w1"), SECOND, ("host.gone=w1",), False),
+        (replace(node("w1"), running=Running()), SECOND._replace(is_running=False), (), False),  # after a power cut
+    ],
+)
+def test_a_primary_that_cannot_have_followed_the_server_that_runs_needs_a_consent(first, second, allow, asks):
+    changes, cluster = compared(pair(), first, allow=allow, w2=[second])
+    assert dangers(changes, cluster) == ({"etcd.primary_outdated": ["shop/db-1"]} if asks else {})
+
+
 def test_only_the_kubelets_that_were_stopped_are_started_and_each_once():
     calls = []
 
@@ -176,7 +260,7 @@ def test_only_the_kubelets_that_were_stopped_are_started_and_each_once():
         calls.append((args["do"], host))
         return "@value was_on yes\n@done" if host != "w2" else ""
 
-    kubelets = Stopped(Work(answers), {host: {"runtime": "", "uids": ["a"]} for host in ("w1", "w2", "m1")})
+    kubelets = Stopped(Work(answers), dict.fromkeys(("w1", "w2", "m1"), STOP))
     assert not any(part.failed for part in (*kubelets.stop(), *kubelets.start("m1")))
     kubelets.give_up()
     assert calls[3:] == [("start", "m1"), ("start", "w1")]
@@ -190,7 +274,7 @@ def test_the_kubelet_is_stopped_before_the_containers_and_a_pod_that_stays_fails
     stubs = f"""{AT_ONCE}
         kr_pod_processes() {{ echo other 8; {str(ends).lower()} && grep -q runtime {log} || echo aa-01 7; }}
         grep() {{ case $* in */proc/7/*) echo f00 ;; *) command grep "$@" ;; esac; }}
-        kr_rt_find_client() {{ :; }}; kr_rt_stop() {{ echo "runtime $1" >>{log}; }}; kill() {{ echo "$*" >>{log}; }}"""
-    answer = machine.run("pods_stop.sh", stubs, do="stop", runtime="", uids="aa-01")
+        kr_rt_find_client() {{ :; }}; kr_rt_stop() {{ echo "runtime $*" >>{log}; }}; kill() {{ echo "$*" >>{log}; }}"""
+    answer = machine.run("pods_stop.sh", stubs, do="stop", runtime="", uids="aa-01", grace=240)
     assert (answer.done, answer.values) == (ends, {"was_on": "yes"}), answer.why
-    assert log.read_text().splitlines() == ["stop kubelet", "runtime f00", *["-s TERM 7", "-s KILL 7"] * (not ends)]
+    assert log.read_text().splitlines() == ["stop kubelet", "runtime f00 240", *["-s TERM 7", "-s KILL 7"] * (not ends)]
