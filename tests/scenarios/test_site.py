@@ -239,6 +239,6 @@ def test_it_survives_a_total_restore_from_before_a_switchover(site, lab, configu
     takes_orders = not judge(lab).down
     await_whole(lab)
     stopped = last_logged(lab, present, "database system is shut down")
-    assert promoted < stopped < last_logged(lab, earlier, _PROMOTED), "both were primaries at the same time"
+    assert promoted < stopped < last_logged(lab, earlier, _PROMOTED), "the primary had not shut down by the promotion"
     assert_healthy(run)
     assert takes_orders, "the run has called a site healthy that takes no order"

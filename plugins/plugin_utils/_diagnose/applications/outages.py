@@ -9,7 +9,17 @@ from ..._inspect.applications.applications import Boot, NodeRuns
 from ...model import Cluster, Node, once
 from .silence import host_of, silent_nodes
 
-__all__ = ["DAY", "Outage", "api_back_at", "api_lost_at", "boots_of", "has_had_outage", "kubelet_started", "outages"]
+__all__ = [
+    "DAY",
+    "Outage",
+    "api_back_at",
+    "api_lost_at",
+    "api_started",
+    "boots_of",
+    "has_had_outage",
+    "kubelet_started",
+    "outages",
+]
 
 DAY = 86400
 _AFTER = 120  # seconds in which the failures that an outage causes begin
@@ -53,11 +63,16 @@ def api_lost_at(cluster: Cluster) -> int:
     return min(filter(None, (*stopped, *expired)), default=0)
 
 
+def api_started(cluster: Cluster) -> int:
+    """Return when the oldest of the running API servers has started, or 0."""
+    starts = (master.apiserver.started for master in cluster.masters if master.apiserver is not None)
+    return min(filter(None, starts), default=0)
+
+
 def api_back_at(cluster: Cluster) -> int:
     """Return since when an API server has run, if nobody knows how long all were away before that; otherwise 0."""
     lost, seen = cluster.applications.api_away if cluster.applications else (0, 0)
-    starts = (master.apiserver.started for master in cluster.masters if master.apiserver is not None)
-    started = min(filter(None, starts), default=0)
+    started = api_started(cluster)
     return 0 if lost or 0 < seen < started else started
 
 

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator
 
 from ..._inspect.applications.gathering import Query
 from ...model import Cluster
-from .outages import DAY, kubelet_started, outages
+from .outages import DAY, api_started, kubelet_started, outages
 from .recorded import dated_outages, recorded_owners
 from .required import required_workloads
 from .silence import host_of, off_on_purpose, silent_nodes
@@ -31,6 +31,7 @@ def query_about(cluster: Cluster, names: Collection[str] | None) -> Query:
         ran,
         required_workloads(cluster.settings),
         _outages_between(cluster, now),
+        api_started(cluster),
     )
 
 

@@ -52,9 +52,14 @@ class Ending:
     ended: int = 0
 
     @property
+    def has_lasted(self) -> bool:
+        """Tell whether the program has run for a while."""
+        return self.ended - self.began >= _A_WHILE
+
+    @property
     def is_orderly(self) -> bool:
         """Tell whether the program has run for a while, and has then ended without an error."""
-        return self.exit_code == 0 and self.ended - self.began >= _A_WHILE
+        return self.exit_code == 0 and self.has_lasted
 
 
 @dataclass(frozen=True)

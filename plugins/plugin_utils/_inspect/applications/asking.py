@@ -34,6 +34,8 @@ class Query:
     required: Collection[str] = ()
     # The times between which a recent outage may have been.
     outages_between: tuple[int, int] = (0, 0)
+    # Since when an API server has run; 0 if that is not known.
+    api_started: int = 0
 
     def may_be_in_outage(self, time: int) -> bool:
         """Tell whether the nodes have to be asked if this time lies in an outage."""

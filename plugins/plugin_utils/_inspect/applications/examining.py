@@ -39,6 +39,9 @@ def pod_facts(row: Row, whole: ApiObject, query: Query) -> Pod:
             return container
         if ending.is_orderly and row.owner is not None and not row.workload:  # as an operator demotes a primary
             return container
+        # The outage may have ended that run, and have delayed the next start without any back-off.
+        if ending.has_lasted and ending.began < query.api_started < container.running_since:
+            return container
         is_young = query.now - container.running_since <= ending.ended - ending.began + 5 <= _PROBATION
         return replace(container, is_ready=False, is_on_probation=True) if is_young else container
 

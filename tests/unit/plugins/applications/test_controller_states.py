@@ -221,6 +221,18 @@ def test_a_demoted_primary_is_ready_as_soon_as_it_says_so(code, ready):
     assert (facts.workloads == ()) is ready
 
 
+@pytest.mark.parametrize(
+    ("runs", "api_ago", "ready"),
+    [(300, 60, True), (300, 20, True), (300, 340, False), (300, 5, False), (40, 60, False)],
+    ids=["ended by its return", "ended without it", "began after it", "started before it", "a short run"],
+)
+def test_one_failure_in_an_outage_of_the_api_is_no_crash_loop(runs, api_ago, ready):
+    site = Site().pod("db/pg-1", owner="Cluster/pg", **between_crashes([runs + 30, 15], runs=runs))
+    api = Api(lambda paths: [*map(site.short_rows, paths)], site.wholes, site.states)
+    facts = gather(api, Query(restarted={"db/pg-1": NOW - 360}, now=NOW, api_started=NOW - api_ago))
+    assert (facts.workloads == ()) is ready
+
+
 def test_an_only_instance_has_nobody_to_hand_over_to():
     site = database(rebooted(), SINCE_THE_BOOT, instances=1).pod("db/pg-1", owner="Cluster/pg", **restarted(20, 0))
     assert len(found(site)) == 1
