@@ -25,7 +25,7 @@ from kr_lab.orders import place_order, steady_load
 from kr_lab.state import Lab, load
 from scenarios import switching
 from scenarios.results import RESULTS
-from scenarios.site_database import await_whole, unclean_servers
+from scenarios.site_database import await_whole, patch_spec, unclean_servers
 
 Row = dict[str, int]
 
@@ -79,6 +79,7 @@ def _round_of_shop(lab: Lab, way: str) -> Row:
 
 def _round_of_site(lab: Lab, way: str) -> Row:
     before = await_whole(lab)
+    patch_spec(lab, {"smartShutdownTimeout": 180})  # the primary waits for its clients
     with steady_load(lab) as orders:
         switching.until(lambda: orders.acknowledged >= 20, 60, "the first orders")
         row = _switch_off(lab, way)

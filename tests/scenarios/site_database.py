@@ -14,7 +14,16 @@ from kr_lab.orders import Verdict, judge
 from kr_lab.state import Lab
 from scenarios.switching import is_shut_down
 
-__all__ = ["CLUSTER", "await_whole", "begin_switchover", "is_whole", "last_logged", "status_of", "unclean_servers"]
+__all__ = [
+    "CLUSTER",
+    "await_whole",
+    "begin_switchover",
+    "is_whole",
+    "last_logged",
+    "patch_spec",
+    "status_of",
+    "unclean_servers",
+]
 
 CLUSTER = ("-n", "orders", "clusters.postgresql.cnpg.io/db")
 
@@ -42,6 +51,11 @@ def await_whole(lab: Lab, seconds: float = 600) -> Verdict:
                 return verdict
         assert time.monotonic() < deadline, f"the site is not whole after {seconds} s:\n{verdict.text()}"
         time.sleep(3)
+
+
+def patch_spec(lab: Lab, spec: dict[str, Any]) -> None:
+    """Merge these fields into the Cluster's spec."""
+    kubectl(lab, "patch", *CLUSTER, "--type=merge", "-p", json.dumps({"spec": spec}))
 
 
 def begin_switchover(lab: Lab) -> None:

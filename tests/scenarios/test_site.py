@@ -13,6 +13,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from dataclasses import replace
+from functools import partial
 
 import pytest
 
@@ -34,6 +35,7 @@ from scenarios.site_database import (
     begin_switchover,
     is_whole,
     last_logged,
+    patch_spec,
     status_of,
     unclean_servers,
 )
@@ -75,14 +77,10 @@ def lab(site):
 @pytest.fixture
 def configure(lab):
     """Return a function that merges fields into the database's spec, until the test ends."""
-
-    def patch(spec):
-        kubectl(lab, "patch", *CLUSTER, "--type=merge", "-p", json.dumps({"spec": spec}))
-
     before = json.loads(kubectl(lab, "get", *CLUSTER, "-o", "json"))["spec"]
-    yield patch
+    yield partial(patch_spec, lab)
     await_whole(lab)
-    patch({"smartShutdownTimeout": before.get("smartShutdownTimeout"), "postgresql": before["postgresql"]})
+    patch_spec(lab, {"smartShutdownTimeout": before.get("smartShutdownTimeout"), "postgresql": before["postgresql"]})
 
 
 def with_a_backup(site):
@@ -197,13 +195,16 @@ def test_it_survives_the_power_loss_incident(site, lab):
 
 def test_it_survives_a_shutdown_with_its_start(site, lab, configure):
     configure({"smartShutdownTimeout": 180})  # the primary waits for its clients, and their commits for the replica
+    primary = status_of(lab)["currentPrimary"]
     off = switching.switched_off(lab, lab.nodes, 900)
-    code, said = switching.run(lab, "--within", "120s", "--yes")
+    code, said = switching.run(lab, "--yes", "--force")
     off()
     unclean = unclean_servers(lab)
+    smart, fast = (last_logged(lab, primary, f"received {mode} shutdown request") for mode in ("smart", "fast"))
     switching.switch_on(lab)
     run = play(site, "recover-power-loss", "start")
     assert (code, "was killed" in said, unclean) == (0, False, [])
+    assert fast < smart, "the primary has waited in vain for its clients"
     assert_healthy(run)
     assert not judge(lab).down, "the run has called a site healthy that takes no order"
 

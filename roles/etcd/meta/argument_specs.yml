@@ -34,10 +34,10 @@ argument_specs:
           - The consents that you give.
           - 'These matter to the repairs of this entry point: C(backup.restore=TIME), C(config.revert), C(etcd.claims_emptied),
             C(etcd.data_corrupt), C(etcd.data_dir_empty), C(etcd.member_data_lost), C(etcd.member_stale_entry),
-            C(etcd.objects_unprotected), C(etcd.pods_unseen), C(etcd.quorum_restore=HOST), C(etcd.quota_raise),
-            C(etcd.snapshot_damaged), C(etcd.snapshot_foreign), C(etcd.snapshot_restore=HOST:PATH), C(etcd.start_empty),
-            C(host.gone=HOST), C(node.end_maintenance), C(node.register), C(node.restart_kubelet), C(pki.ca_renew_same_key),
-            C(pki.new_keys), C(volume.wrong_disk=HOST:VOLUME).'
+            C(etcd.objects_unprotected), C(etcd.pods_unseen), C(etcd.primary_outdated), C(etcd.quorum_restore=HOST),
+            C(etcd.quota_raise), C(etcd.snapshot_damaged), C(etcd.snapshot_foreign), C(etcd.snapshot_restore=HOST:PATH),
+            C(etcd.start_empty), C(host.gone=HOST), C(node.end_maintenance), C(node.register), C(node.restart_kubelet),
+            C(pki.ca_renew_same_key), C(pki.new_keys), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
         default: []
