@@ -14,7 +14,7 @@ __all__ = ["OBJECTS_SINCE", "for_missing", "other_archives", "return_to_backup"]
 OBJECTS_SINCE = (
     "all later changes to Kubernetes objects, such as new or edited workloads, Secrets and claims",
     "pods that were created later: they are stopped",
-    "later switchovers of databases: an operator returns to the earlier primary",
+    "later switchovers of databases: the earlier primary gets its role back",
 )
 _FILES_SINCE = ("later changes to the restored files",)
 # A kind of repair -> what it takes from a backup, and what that loses.

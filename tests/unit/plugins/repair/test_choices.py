@@ -48,6 +48,8 @@ SALVAGE = r"""
       Loses: - all later changes to Kubernetes objects, such as new or edited
                workloads, Secrets and claims
              - pods that were created later: they are stopped
+             - later switchovers of databases: the earlier primary gets its role
+               back
       Needs: the backup's private key: write the path of its file in place of
              KEYFILE
       kuberevive restore-etcd -i hosts.ini -e kuberevive_backup=/srv/backups \

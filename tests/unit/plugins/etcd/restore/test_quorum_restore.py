@@ -102,7 +102,13 @@ def test_a_pod_that_has_moved_is_stopped_before_the_data_is_replaced(monkeypatch
     work: Any = WithKubelets(fails, kept=True)
     step = restore(has_quorum=True)
     assert any(
-        part.failed for part in apply(work, replace(step, codes=(code,), args={**step.args, "rivals": {"w1": {}}}))
+        part.failed
+        for part in apply(
+            work,
+            replace(
+                step, codes=(code,), args={**step.args, "rivals": {"w1": {"uids": ["a"], "first": [], "grace": 30}}}
+            ),
+        )
     )
     assert work.done == ["try", *HELD, *done]
 
