@@ -233,13 +233,13 @@ def test_it_survives_a_total_restore_from_before_a_switchover(site, lab, configu
     assert present != earlier
     with ThreadPoolExecutor(1) as beside, without_the_api(lab, present):
         lab_command("break", "--name", site.lab, "host.reinstalled")
-        running = beside.submit(play, replace(story, allow=("backup.restore={backup}",)), "restore-cluster", "restore")
+        # Without an API server, the kubelet of the stopped server has to start again untested.
+        story = replace(story, allow=("backup.restore={backup}", "node.restart_kubelet"))
+        running = beside.submit(play, story, "restore-cluster", "restore")
         while last_logged(lab, earlier, _PROMOTED) == promoted and not running.done():
             time.sleep(5)
     run = running.result()
-    takes_orders = not judge(lab).down
-    await_whole(lab)
+    assert_healthy(run)
+    assert not judge(lab).down, "the run has called a site healthy that takes no order"
     stopped = last_logged(lab, present, "database system is shut down")
     assert promoted < stopped < last_logged(lab, earlier, _PROMOTED), "the primary had not shut down by the promotion"
-    assert_healthy(run)
-    assert takes_orders, "the run has called a site healthy that takes no order"
