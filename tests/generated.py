@@ -12,6 +12,7 @@ from pathlib import Path
 import generated_docs
 import generated_plays
 import generated_roles
+import generated_schema
 import yaml
 from builders.captured import captured
 from builders.situations import crowd, refusing
@@ -95,6 +96,7 @@ def files() -> dict[Path, str]:
         f"    {kind.kind}: {{redirect: kuberevive.cluster.step}}\n" for kind in kinds
     )
     made |= generated_docs.pages() | generated_plays.plays() | generated_roles.specifications()
+    made[ROOT / "docs/report.schema.json"] = generated_schema.schema_text()
     made[ROOT / "tests/stories/README.md"] = scenario_index()
     for profile, situation in (("current", "power-loss"), ("legacy", "power-loss"), ("current", "units")):
         made |= _report(f"{profile}-{situation}.txt", captured(profile, situation))

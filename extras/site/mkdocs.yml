@@ -27,6 +27,7 @@ nav:
       - command.md
       - playbooks.md
       - own-playbook.md
+      - scripts.md
       - clusters.md
       - glossary.md
   - Understand a failure:

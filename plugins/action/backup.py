@@ -34,6 +34,7 @@ from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.diagnosis import cluster_of, settings_of
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.task_results import WRONG_INPUT
 from ..plugin_utils._run.variables import READERS
 from ..plugin_utils.codec import to_plain
 from ..plugin_utils.model import Cluster
@@ -59,7 +60,7 @@ class ActionModule(StepBase):
             if not self._option("needed", "bool", True):
                 Display().warning(plain(f"the backup is not used: {error}"))
                 return {"changed": False}
-            wanted = {"public_key": error.public} if isinstance(error, NoRecipient) else {}
+            wanted = {"public_key": error.public, WRONG_INPUT: True} if isinstance(error, NoRecipient) else {}
             return {"changed": False, "failed": True, "msg": plain(str(error)), **wanted}
         finally:
             self.leave()

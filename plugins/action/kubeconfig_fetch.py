@@ -23,6 +23,7 @@ from ..plugin_utils._report.private_file import private_file
 from ..plugin_utils._run.groups import groups_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import another, mention, repair_command
+from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils.codec import for_yaml
 from ..plugin_utils.model import Node
 
@@ -45,7 +46,7 @@ class ActionModule(StepBase):
             way = another(
                 repair_command(context.CLIARGS), "fetch-kubeconfig", kuberevive_kubeconfig="~/.kube/production"
             )
-            raise AnsibleError(f"Specify where to write the kubeconfig: {' '.join(way)}")
+            return rejection(f"Specify where to write the kubeconfig: {' '.join(way)}")
         path = Path(str(self._task.args["path"])).expanduser()
         names = groups_of(variables).get("masters", ())
         masters = [node for name in names if (node := self.store.node(name)) is not None and node.reachable]

@@ -22,6 +22,7 @@ from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preflight import outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.settings.host_variables import evaluated, of_the_play, raw_variables
 from ..plugin_utils._run.settings.places import moved, unexpanded
+from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils._run.variables import VARIABLES, misspelt, misspelt_requirements, typed
 
 # A path may be a template of what only its own host or a later task knows.
@@ -67,5 +68,5 @@ class ActionModule(ActionBase):
         for sentence in warnings:
             Display().warning(sentence)
         if found:
-            return {**result, "failed": True, "problems": found, "msg": "Nothing was done: " + "; ".join(found)}
+            return {**result, "problems": found, **rejection("Nothing was done: " + "; ".join(found))}
         return {**result, "changed": False, "problems": [], "allow": typed("kuberevive_allow", allow) or []}

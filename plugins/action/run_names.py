@@ -18,6 +18,7 @@ from ..plugin_utils._repair.undo.undo import changes_of, repairs_of
 from ..plugin_utils._report.terminal import plain
 from ..plugin_utils._run.named_runs import unknown_runs, unmade_repairs
 from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils._run.variables import setting
 
 __all__ = ["ActionModule"]
@@ -42,7 +43,7 @@ class ActionModule(StepBase):
         journals = {host: self.store.note(f"journals {host}") for host in hosts}
         error, warning = unmade_repairs(run, self._task.args.get("also") or (), journals)
         if error := (unknown_runs([run], journals) or error) if run else "":
-            return {"changed": False, "failed": True, "msg": plain(f"Nothing was done: {error}")}
+            return rejection(plain(f"Nothing was done: {error}"))
         # Only a warning: the same command must work again after the removal.
         unknown = unknown_runs(removed, journals)
         for sentence in filter(None, (warning, unknown and f"backup.remove has no effect, because {unknown}")):

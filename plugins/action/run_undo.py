@@ -16,6 +16,7 @@ from ..plugin_utils._repair.undo import run_undo
 from ..plugin_utils._repair.work import StepRefused
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import mention
+from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils.model import Step
 
 __all__ = ["ActionModule"]
@@ -34,7 +35,7 @@ class ActionModule(StepBase):
         run = str(self._task.args.get("run") or "")
         named = [str(name) for name in self._task.args.get("also") or ()]
         if not re.fullmatch(RUN_ID, run):
-            raise AnsibleError(
+            return rejection(
                 f"{run!r} is not a run: -e kuberevive_run=ID, with an id that {mention('runs')} lists,"
                 " such as 20261220T031500Z-0a1b2c3d"
             )

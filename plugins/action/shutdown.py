@@ -27,6 +27,7 @@ from ..plugin_utils._run import call, run_lock
 from ..plugin_utils._run.groups import control_plane, groups_of, hosts_of
 from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.rerun import mention
+from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils._run.variables import setting
 from ..plugin_utils._typed.values import DAYS, SECONDS, amount, calendar_day, listed, truth, whole
 
@@ -51,7 +52,10 @@ class ActionModule(StepBase):
         self.begin(str(variables.get("inventory_hostname", "")), variables)
         self.forget_own_connection()
         try:
-            wish = self._wish()
+            try:
+                wish = self._wish()
+            except AnsibleError as error:
+                return rejection(plain(f"Nothing was stopped: {error}"))
             if self._task.args.get("do") == "check":
                 return {"changed": False, "prepares": not wish.within and not self._is_given(_FORCE)}
             crew = Crew(self, wish.addresses, wish.masters)

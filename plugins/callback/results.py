@@ -24,7 +24,7 @@ from ansible.plugins.callback import CallbackBase
 from ..plugin_utils._repair import registry
 from ..plugin_utils._run import call
 from ..plugin_utils._run.store import RunStore
-from ..plugin_utils._run.task_results import failure_of, parts
+from ..plugin_utils._run.task_results import WRONG_INPUT, failure_of, parts
 
 _OURS = "kuberevive.cluster."
 # The keys of a task's result that the command gets.
@@ -45,6 +45,12 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
         self._errors: list[str] = []
         self._actions: dict[str, dict[str, Any]] = {}
         self._phases: set[str] = set()
+        self._has_wrong_input = False
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        """Create the results file. If it stays empty, the command knows that Ansible has ended in the middle."""
+        if called := call.current():
+            Path(called.results).touch()
 
     def v2_runner_on_ok(self, result: Any) -> None:
         """Keep the result, and read its report at once, before another run in the same directory replaces the file."""
@@ -73,6 +79,7 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
         """Record the error, except that of the `fail` task, which only sets the exit code after the report."""
         host, task, data = parts(result)
+        self._has_wrong_input |= bool(data.get(WRONG_INPUT))
         if "public_key" in data:
             self._actions.setdefault("backup", {})[host] = {"public_key": data["public_key"]}
         if str(task.action) != "ansible.builtin.fail":
@@ -88,5 +95,11 @@ class CallbackModule(CallbackBase):  # type: ignore[misc]  # Ansible has no type
             registry.load()
             kinds = [name for name, kind in registry.KINDS.items() if kind.phase in self._phases]
             errors = list(dict.fromkeys(self._errors))
-            found = {"report": self._report, "errors": errors, "actions": self._actions, "kinds": kinds}
+            found: dict[str, object] = {
+                "report": self._report,
+                "errors": errors,
+                "actions": self._actions,
+                "kinds": kinds,
+            }
+            found["has_wrong_input"] = self._has_wrong_input
             Path(called.results).write_text(json.dumps(found, default=str), encoding="utf-8")

@@ -103,5 +103,6 @@ To write down a cluster's nodes and settings once:
 commands:
 {listed}
 
-kuberevive COMMAND --help lists the options, kuberevive --version the versions.
+kuberevive COMMAND --help lists the options, kuberevive --version the versions,
+and kuberevive --schema prints the JSON Schema of report.json.
 Exit code 0: healthy, or done. 2: not healthy, not known to be, or wrong input."""

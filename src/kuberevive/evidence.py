@@ -38,7 +38,7 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
     directory = _report_directory(request)
     # The inventory is not in the archive, so the suggested commands leave its place open.
     typed = {"args": ["diagnose"], "inventory": ["INVENTORY"]}
-    os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "").encoded()
+    os.environ[call.VARIABLE] = call.Call("kuberevive", [], typed, "", launcher=process.launcher()).encoded()
     try:
         report = report_of_archive(path, rerun.repair_command({}))
         saved, errors = _save(report, Path(directory).expanduser()) if directory else ({}, [])
@@ -61,7 +61,9 @@ def diagnose_archive(request: Request) -> dict[str, Any]:
         note = "This is an example: the recording of a test cluster after a power cut. No node was contacted."
     lines = [*filled(note, width(), rest=""), text.rstrip("\n"), ""]
     process.write(2 if request.own.json else 1, "\n".join(lines).encode(errors="replace"))
-    return {**saved, "exit_code": _NOT_HEALTHY if report.end[1] else 0, "errors": errors}
+    state, ending = report.end
+    outcome = files.outcome(state, report.diagnosis)
+    return {**saved, "exit_code": _NOT_HEALTHY if ending else 0, "errors": errors, "outcome": outcome}
 
 
 def _report_directory(request: Request) -> str:

@@ -50,17 +50,22 @@ def main(argv: Sequence[str] | None = None) -> int:
         version = yaml.safe_load((COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))["version"]
         _say(1, f"kuberevive {version} (ansible-core {core_version}, Python {sys.version.split()[0]})")
         return 0
+    if words == ["--schema"]:
+        docs = (COLLECTION / "plugins").resolve().with_name("docs")  # a checkout only has links in its collection
+        process.write(1, (docs / "report.schema.json").read_bytes())
+        return 0
     try:
         with process.interruptible():
             outcome = _run(named(words[0]), words[1:])
     except (UsageError, OSError) as error:
         _say(2, f"kuberevive: {error}")
         outcome = {"exit_code": _WRONG, "errors": [str(error)]}
+        outcome["outcome"] = "wrong_input" if isinstance(error, UsageError) else "failed"
     except process.Interrupted as end:
         _say(2, "\nkuberevive: interrupted")
         if end.child:
             _remove_notes(end.child)
-        outcome = {"exit_code": end.exit_code, "errors": ["interrupted"]}
+        outcome = {"exit_code": end.exit_code, "errors": ["interrupted"], "outcome": "interrupted"}
     if "--json" in words:
         _say(1, json.dumps(outcome, indent=2, sort_keys=True))
     return int(outcome["exit_code"])
@@ -108,7 +113,7 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
                 result = playbooks.run(own.allow, kuberevive_backup_recipients=[public])
     if "Host key verification failed" in str(result):
         _say(2, _UNKNOWN_KEY)
-    outcome = {**result.report, "exit_code": result.exit_code, "errors": result.errors}
+    outcome = {**result.report, "exit_code": result.exit_code, "errors": result.errors, "outcome": result.outcome}
     for name, action, key in _MORE:
         if values := {host: each[key] for host, each in result.actions.get(action, {}).items() if key in each}:
             outcome[name] = sorted(set(values.values()) - {""}) if name == "files" else values

@@ -28,6 +28,7 @@ __all__ = ["LISTING", "Playbooks", "Result"]
 LISTING = ("listhosts", "listtasks", "listtags", "syntax")  # options with which Ansible runs nothing
 # These options apply to the requested playbook, not to the search for the nodes.
 _SELECTING = (*LISTING, "check", "diff", "subset", "tags", "skip_tags", "start_at_task", "step")
+_CRASHED = 250  # Ansible's exit code for an unexpected exception
 _PASSWORDS = (
     ("ask_pass", "connection_password_file", "SSH password: "),
     ("become_ask_pass", "become_password_file", "Password for sudo: "),
@@ -47,6 +48,18 @@ class Result:
     actions: dict[str, dict[str, Any]] = field(default_factory=dict)
     # The repair kinds that had their turn.
     kinds: list[str] = field(default_factory=list)
+    # An option, a variable or the inventory was rejected.
+    has_wrong_input: bool = False
+
+    @property
+    def outcome(self) -> str:
+        """Return how the command has ended, in one word for scripts (docs/scripts.md)."""
+        if not self.exit_code:
+            return "ok"
+        if self.has_wrong_input:
+            return "wrong_input"
+        of_report = str(self.report.get("outcome", "ok"))
+        return "failed" if of_report == "ok" else of_report
 
 
 class Playbooks:
@@ -108,7 +121,9 @@ class Playbooks:
             extra_vars.append(f"@{consents}")
         typed = {**request.options, "args": [request.command.playbook], "allow": repeated}
         given = environment(os.environ, constants.CONFIG_FILE, request.own.accept_host_keys)
-        called = call.Call("kuberevive", request.addresses, typed, str(results), self._began, is_preview)
+        called = call.Call(
+            "kuberevive", request.addresses, typed, str(results), self._began, is_preview, process.launcher()
+        )
         given[call.VARIABLE] = called.encoded()
         argv = [
             # pipx and uv keep ansible-playbook off the PATH. -P prevents imports from the current directory.
@@ -118,8 +133,11 @@ class Playbooks:
             *request.words({"extra_vars": extra_vars}),
         ]
         code = process.run(argv, given, 2 if request.own.json else 1)
-        if not results.exists():
-            return Result(code, errors=["Ansible ended early; its output says why"] if code else [])
+        if not results.exists() or not results.stat().st_size:
+            # Before its first task, Ansible only reads what it was given.
+            is_rejected = not results.exists() and code not in (0, _CRASHED)
+            errors = ["Ansible ended early; its output says why"] if code else []
+            return Result(code, errors=errors, has_wrong_input=is_rejected)
         return Result(code, **json.loads(results.read_text(encoding="utf-8")))
 
     def _ask_for_passwords(self) -> None:

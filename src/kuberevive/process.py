@@ -5,12 +5,13 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
+import sys
 import threading
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from typing import IO
 
-__all__ = ["Interrupted", "interruptible", "run", "write"]
+__all__ = ["Interrupted", "interruptible", "launcher", "run", "write"]
 
 _SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 _DRAIN_TIME = 2  # seconds to wait for the child's remaining output; a process that it left may keep the pipe open
@@ -44,6 +45,13 @@ def _handling(handler: Callable[[int, object], None]) -> Iterator[None]:
     finally:
         for number, earlier in before.items():
             signal.signal(number, earlier)
+
+
+def launcher() -> list[str]:
+    """Return the arguments that start this program again, whatever the PATH is."""
+    if os.path.basename(sys.argv[0]) == "kuberevive":
+        return [os.path.abspath(sys.argv[0])]
+    return [sys.executable, "-P", "-m", "kuberevive"]
 
 
 def write(descriptor: int, data: bytes) -> None:

@@ -40,11 +40,12 @@ _READERS = {
     "kubectl": r"((-n|--kubeconfig) \S+ )*(get|describe|logs|version|auth can-i|config view)\b.*",
     "openssl": r"x509 -noout\b(?!.* -out\b).*",
     "sort": r"(-[hnru]+)?",
-    "ss": r"-[alntup]+",
+    "ss": r"-[Halntup]+( sport = :\d+)?",
     "swapon": r"--show",
     "sysctl": r"[a-z][\w. -]*(?<! -w)",
     "systemctl": r"(cat|is-active|is-enabled|list-units|show|status)\b.*",
 }
+_INNER = re.compile(r"\$\(([^()]*)\)")
 _PLACEHOLDER = re.compile(r"(?<![\w$:,=-])[A-Z]{3,}(?![\w:,=-])")
 _LITERALS = ("FORWARD", "INPUT", "OUTPUT", "XFS")  # capitals that stand for themselves
 _DESTINATION = re.compile(r"\b\d+(?:\.\d+){3}\b|(?<=://)[^/:\s]+|(?<=getent hosts )\S+")
@@ -113,7 +114,7 @@ def _machine(text: str, command: str) -> Machine:
 def filled(command: str, values: Mapping[str, str]) -> str:
     """Return the command with these values in place of its placeholders and examples."""
     for name, value in values.items():
-        command = re.sub(rf"(?<![\w.-]){re.escape(name)}(?![\w:.-])|(?<=://){re.escape(name)}\b", value, command)
+        command = re.sub(rf"(?<![\w$.-]){re.escape(name)}(?![\w=:.-])|(?<=://){re.escape(name)}\b", value, command)
     return command
 
 
@@ -123,9 +124,10 @@ def objection_to(command: str, destinations: Collection[str]) -> str:
         return f"the test has no value for {left[0]}"
     if foreign := [name for name in _DESTINATION.findall(command) if name not in ("127.0.0.1", *destinations)]:
         return f"{foreign[0]} is not in the lab"
-    if "$(" in command or "`" in command:
-        return "it has another command inside"
-    for program, *words in _simple_commands(command):
+    outer = _INNER.sub("", command)
+    if "$(" in outer or "`" in command:
+        return "the commands inside it are not understood"
+    for program, *words in _simple_commands(" ; ".join((outer, *_INNER.findall(command)))):
         is_redirected = any(set(word) <= set("<>&") for word in words)
         if is_redirected or program not in _READERS or not re.fullmatch(_READERS[program], " ".join(words)):
             return f"it is not known that this only reads: {shlex.join((program, *words))}"

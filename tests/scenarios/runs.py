@@ -11,6 +11,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from builders.report_schema import checked_report
+
 from scenarios.backups import backup_settings, backup_time
 from scenarios.nodes import node_address
 from scenarios.story import ROOT, Story
@@ -93,14 +95,13 @@ def play(
             check=False,
         )
     report = folder / "report.json"
-    data = json.loads(report.read_text(encoding="utf-8")) if report.exists() else {}
+    data = checked_report(report) if report.exists() else {}
     return Run(done.returncode, log.read_text(encoding="utf-8", errors="replace"), log, data)
 
 
 def report_of(story: Story, name: str) -> dict[str, Any]:
     """What the run of that name has left as report.json."""
-    report: dict[str, Any] = json.loads((story.out / name / "report.json").read_text(encoding="utf-8"))
-    return report
+    return checked_report(story.out / name / "report.json")
 
 
 def command(

@@ -18,7 +18,8 @@ STORY = Story("confirm-commands", "", "v1.31", topology="1+1", allow=("repair.ap
 HOSTS = {"control plane": ("m1",), "any node": ("m1", "w1")}
 SECONDS = 30
 SNAPSHOT = "/var/tmp/snapshot.db"
-ETCDCTL = "cd /etc/kubernetes/pki/etcd && etcdctl --cacert ca.crt --cert server.crt --key server.key"
+WITH_TOOLS = "export PATH=$PATH:/proc/$(pgrep -xo etcd)/root/usr/local/bin"
+ETCDCTL = f"{WITH_TOOLS}; cd /etc/kubernetes/pki/etcd && etcdctl --cacert ca.crt --cert server.crt --key server.key"
 VOLUME = {
     "apiVersion": "v1",
     "kind": "PersistentVolume",
@@ -26,6 +27,7 @@ VOLUME = {
     "spec": {"capacity": {"storage": "1Mi"}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/var/lib/dpkg"}},
 }
 OF_PAGE = {"restore-a-snapshot-of-etcd": {"PATH": SNAPSHOT}}
+PRECONDITIONS = {"restore-a-snapshot-of-etcd": (WITH_TOOLS,)}  # what a page says that the node must have
 OUR_OWN_NOISE = "gRPC-gateway"  # etcd logs that for each request of a diagnosis
 
 
@@ -34,7 +36,7 @@ def prepare():
     lab("break", "--name", STORY.lab, "host.swap_on", "--on", "m1", "w1")
     run = play(STORY, "recover-power-loss", "repair")
     assert (run.rc, run.report["state"]) == (0, "healthy"), run.text
-    ask(STORY, "m1", f"echo {shlex.quote(json.dumps(VOLUME))} | kubectl create -f -")
+    ask(STORY, "m1", f"echo {shlex.quote(json.dumps(VOLUME))} | kubectl apply -f -")
     ask(STORY, "m1", f"{ETCDCTL} snapshot save {SNAPSHOT}")
 
 
@@ -69,8 +71,9 @@ def test_each_confirm_command_answers():
             if objection := "".join(objection_to(line, own.values()) for line in lines):
                 failures.append(f"{confirmation.page}: {lines[-1]}: not run, because {objection}")
                 continue
+            script = script_for((*PRECONDITIONS.get(confirmation.page, ()), *lines), SECONDS)
             for host in HOSTS[confirmation.machine]:
-                done = connect(STORY, host).run("sh -c %s", script_for(lines, SECONDS))
+                done = connect(STORY, host).run("sh -c %s", script)
                 title = f"{confirmation.page}, on {host}: {lines[-1]}"
                 transcript.append(f"### {title}\n{done.stdout}{done.stderr}")
                 if failure := failure_of(done.rc, done.stderr):

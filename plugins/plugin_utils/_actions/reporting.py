@@ -17,6 +17,8 @@ from .._diagnose.site_findings import with_site_results
 from .._repair.step_report import StepReport, Wait
 from .._report import no_cause, report
 from .._report.colours import colour_of
+from .._report.data.repairs import Repairs
+from .._report.data.shapes import RunState
 from .._report.node_ranges import NodeNames
 from .._report.own_files import report_path
 from .._report.page.page import Page, as_html, as_markdown, page_of, summary_of
@@ -107,7 +109,7 @@ class Report:
         return no_cause.described(self.inquiry, names, self.evidence) if self.inquiry else None
 
     @property
-    def end(self) -> tuple[str, str]:
+    def end(self) -> tuple[RunState, str]:
         """Return the cluster's state, and why the exit code is 2, or "" if it is 0."""
         return report.end(self.diagnosis, self.would, self.done, repairs=self.show == "end")
 
@@ -166,7 +168,7 @@ class Report:
             repairs=self.show == "end",
             no_cause=no_cause.as_data(self.inquiry, self.evidence),
             again=self.again,
-            summary=summary_of(page) if page else None,
+            summary=summary_of(page, Repairs(self.diagnosis, self.cluster, self.done, self.again)) if page else None,
         )
         if page:
             report.put(directory, "report.html", as_html(page))

@@ -26,6 +26,7 @@ __all__ = [
     "name_of",
     "parsed",
     "to_give",
+    "written",
 ]
 
 # NAME@HOST -> all digests that were allowed for it.
@@ -109,6 +110,11 @@ def parsed(consents: Collection[str]) -> Bound:
     ):
         found[key] = found.get(key, frozenset()) | frozenset(digests.split("."))
     return found
+
+
+def written(given: Bound) -> list[str]:
+    """Return the consents that `parsed` would collect like this."""
+    return [f"{key}:{'.'.join(sorted(digests))}" for key, digests in given.items()]
 
 
 def _key(name: str, host: str) -> str:

@@ -79,6 +79,9 @@ class StepReport:
     passing: tuple[str, ...] = ()
     # As in Part, and the step's warnings.
     to_do: tuple[str, ...] = ()
+    # The consent on which the step has relied, and its bound form if the operator gave that.
+    given_consent: str = ""
+    given_bound_consent: str = ""
 
     @classmethod
     def of(cls, step: Step, state: StepState, done: StepResult) -> StepReport:
@@ -92,6 +95,7 @@ class StepReport:
         whole = replace(
             whole, consent=done.consent, bound_consent=bound, passing=done.passing if state == "done" else ()
         )
+        whole = replace(whole, given_consent=step.consent, given_bound_consent=step.bound_consent)
         warnings = step.warnings if state == "done" and done.changed else ()
         lines, to_do = (*done.lines, *warnings), (*done.to_do, *warnings)
         return replace(whole, lines=lines, to_do=to_do, diff=done.diff, undoable=undoable)

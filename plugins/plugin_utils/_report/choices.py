@@ -4,20 +4,21 @@ from __future__ import annotations
 
 import textwrap
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, fields, replace
 from itertools import count, product
 from string import ascii_uppercase
 from typing import Any
 
+from .._repair.binding import written
 from .._repair.consents import names_in
 from .._repair.prompts.alternatives import choices_for
 from .._repair.step_report import StepReport
 from .._run import rerun
-from ..codec import from_plain, to_plain
+from ..codec import INTERNAL, from_plain
 from ..model import EFFECT_LABELS, Choice, Cluster, Effects, Refusal, Step, effects_of
 from .terminal import Line, command, filled
 
-__all__ = ["Listed", "as_data", "as_lines", "from_data", "in_one_line", "listed", "merged", "without_choice"]
+__all__ = ["Listed", "as_lines", "from_data", "in_one_line", "listed", "merged", "without_choice"]
 
 _MARGIN = max(map(len, EFFECT_LABELS.values())) + len(": ")
 
@@ -32,6 +33,8 @@ class Listed(Effects):
     consent: str = ""
     # The words of the command that makes this choice. Empty for work by hand, and for a step that is planned anyway.
     command: tuple[str, ...] = ()
+    # If the choice takes a consent: all that its command has to allow, with the consents of this run.
+    allowed: tuple[str, ...] = field(default=(), compare=False, metadata=INTERNAL)
 
     @property
     def title(self) -> str:
@@ -49,7 +52,7 @@ def listed(
     planned = next((each.choices for each in about if isinstance(each, Step) and each.choices), ())
     choices = planned or choices_for([_as_refusal(each) for each in about if not isinstance(each, Step)], cluster)
     return tuple(
-        _listed(letter, each, () if planned and each.is_proposed else _command(each, cluster, again))
+        _listed(letter, each) if planned and each.is_proposed else _with_command(letter, each, cluster, again)
         for letter, each in zip(_letters(), choices, strict=False)
     )
 
@@ -98,18 +101,21 @@ def _as_refusal(each: Refusal | StepReport) -> Refusal:
     return Refusal(each.kind, each.host, each.codes, each.why, each.consent, bound_consent=each.bound_consent)
 
 
-def _listed(letter: str, each: Choice, words: tuple[str, ...]) -> Listed:
-    return Listed(letter, each.does, each.is_proposed, each.consent, words, **effects_of([each]))
+def _listed(letter: str, each: Choice) -> Listed:
+    return Listed(letter, each.does, each.is_proposed, each.consent, **effects_of([each]))
 
 
-def _command(choice: Choice, cluster: Cluster, again: Collection[str]) -> tuple[str, ...]:
-    """Return the command for a choice, or nothing if the operator makes that choice by hand."""
+def _with_command(letter: str, choice: Choice, cluster: Cluster, again: Collection[str]) -> Listed:
+    """Return the choice with its command. It has none if the operator makes that choice by hand."""
+    shown = _listed(letter, choice)
     if not (choice.consent or choice.playbook or choice.variables):
-        return ()
+        return shown
     words = rerun.with_values(rerun.another(again, choice.playbook) if choice.playbook else again, choice.variables)
     if not choice.consent:
-        return words
-    return rerun.allowing(words, {*(() if choice.playbook else cluster.allow), *names_in(choice.consent)})
+        return replace(shown, command=words)
+    names = {*(() if choice.playbook else cluster.allow), *names_in(choice.consent)}
+    bound = () if choice.playbook else written(cluster.bound)
+    return replace(shown, command=rerun.allowing(words, names), allowed=(*names, *bound))
 
 
 def as_lines(choices: Iterable[Listed], columns: int, indent: int = 3) -> Iterator[Line]:
@@ -133,7 +139,7 @@ def in_one_line(refusal: Refusal, cluster: Cluster) -> str:
     """Return the reason and the choices for a task of a site's own playbook, whose command is not known."""
     said = [refusal.reason]
     for letter, each in zip(_letters(), choices_for([refusal], cluster), strict=False):
-        shown = _listed(letter, each, ())
+        shown = _listed(letter, each)
         said += (shown.title.removesuffix("."), *(f"{label}: {'; '.join(texts)}" for label, texts in shown.rows))
         how = [f"playbook: {each.playbook}"] if each.playbook else []
         how += [rerun.assignment(name, value) for name, value in each.variables.items()]
@@ -142,11 +148,7 @@ def in_one_line(refusal: Refusal, cluster: Cluster) -> str:
     return ". ".join(said)
 
 
-def as_data(choices: Iterable[Listed]) -> list[dict[str, Any]]:
-    """Return the choices for report.json."""
-    return [to_plain(each) for each in choices]
-
-
 def from_data(data: Iterable[Mapping[str, Any]]) -> tuple[Listed, ...]:
-    """Return the choices that report.json has."""
-    return tuple(from_plain(Listed, dict(each)) for each in data)
+    """Return the choices that report.json has, without what it adds for scripts."""
+    names = {each.name for each in fields(Listed)}
+    return tuple(from_plain(Listed, {name: choice[name] for name in names & choice.keys()}) for choice in data)

@@ -47,6 +47,8 @@ class Entry(NamedTuple):
     # Shown verbatim, because indentation may be all that differs.
     diff: tuple[str, ...] = ()
     choices: tuple[Listed, ...] = ()
+    # The node on which the command is typed; empty for the control machine.
+    host: str = ""
 
 
 class Section(NamedTuple):

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from .._diagnose.common.clues import NewLine, Part
+from .._diagnose.common.clues import Clues, NewLine, Part
 from .._diagnose.common.grouping import grouped
 from .._diagnose.inquiry import Inquiry
-from ..codec import to_plain
+from .data.shapes import CauseData, Joined, NoCauseData
 from .node_ranges import NodeNames
 from .terminal import Line, filled, plain
 
@@ -85,18 +85,18 @@ def _causes(found: Inquiry, names: NodeNames) -> tuple[str, ...]:
     return tuple(f"{names.short(list(dict.fromkeys(on)))}: {cause}" for cause, on in places.items())
 
 
-def as_data(found: Inquiry | None, evidence: str) -> dict[str, Any] | None:
+def as_data(found: Inquiry | None, evidence: str) -> Joined[Clues, NoCauseData] | None:
     """Return the inquiry for report.json."""
     if found is None:
         return None
     ids = list(dict.fromkeys(finding.id for finding in found.symptoms))
-    causes = [
+    causes: list[CauseData] = [
         {"symptom": symptom.id, "object": symptom.object, "text": cause}
         for symptom, cause in zip(found.symptoms, found.causes, strict=True)
         if cause
     ]
-    clues = to_plain(found.clues)
-    return {"symptoms": ids, "causes": causes, "is_starting": found.is_starting, **clues, "evidence": evidence}
+    more: NoCauseData = {"symptoms": ids, "causes": causes, "is_starting": found.is_starting, "evidence": evidence}
+    return Joined(found.clues, more)
 
 
 def _sentences(parts: Iterable[Part]) -> tuple[str, ...]:

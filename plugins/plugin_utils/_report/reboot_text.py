@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from .._diagnose.cold.answers import Answer, Outlook, QuorumAnswer, Reason
 from .._diagnose.common.enumerations import briefly
 from .._diagnose.common.grouping import grouped
 from .._diagnose.common.log_lines import tidy
 from .._diagnose.common.sizes import counted
-from ..codec import to_plain
+from .data.shapes import Joined, RebootAnswer, RebootData
 from .node_ranges import NodeNames
 from .terminal import Line, Tone
 
@@ -128,15 +128,15 @@ def summary(outlook: Outlook) -> str:
     return "; ".join(parts)
 
 
-def as_data(outlook: Outlook) -> dict[str, Any]:
+def as_data(outlook: Outlook) -> RebootData:
     """Return the key `reboot` of report.json."""
 
-    def one(answer: Answer) -> dict[str, Any]:
-        return {**to_plain(answer), "state": answer.state, "line": _whole_line(answer, outlook)}
+    def one(answer: Answer) -> Joined[Answer, RebootAnswer]:
+        return Joined(answer, {"state": answer.state, "line": _whole_line(answer, outlook)})
 
     return {
         "state": outlook.state,
         "nodes": [one(node) for node in outlook.nodes],
         "cluster": one(outlook.cluster) if outlook.cluster is not None else None,
-        "quorum": to_plain(outlook.quorum),
+        "quorum": outlook.quorum,
     }

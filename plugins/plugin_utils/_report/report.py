@@ -6,12 +6,12 @@ import json
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 from .._diagnose.applications.census import census
 from .._diagnose.applications.containers import container_census
 from .._diagnose.applications.following import CODES as OF_WORKLOADS
 from .._diagnose.cold.answers import RebootDiagnosis
+from .._diagnose.common.clues import Clues
 from .._diagnose.common.enumerations import briefly
 from .._diagnose.common.grouping import grouped
 from .._diagnose.common.node_gates import expected_down
@@ -19,14 +19,15 @@ from .._diagnose.common.sizes import counted
 from .._diagnose.health_tests.table import table
 from .._diagnose.views.backups import last_backup
 from .._diagnose.views.coverage import coverage
-from .._repair.consents import meaning, names_in
 from .._repair.step_report import StepReport
 from .._run.recovery_wait import NO_OBSTACLE
-from .._run.rerun import DEFAULT, playbook_for
+from .._run.rerun import DEFAULT
 from ..codec import to_plain
 from ..model import Cluster, Diagnosis, Node, Outcome, Refusal, Step
-from . import choices, reboot_text
+from . import reboot_text
 from .consequences import with_consequences
+from .data.repairs import Repairs
+from .data.shapes import Joined, NoCauseData, NodeData, ReportData, RunOutcome, RunState, SummaryData
 from .own_files import report_path, with_checksum
 from .page.connections import plain_paths
 from .private_file import private_file
@@ -43,8 +44,10 @@ __all__ = [
     "WORKLOAD_DOWN",
     "cannot_settle",
     "end",
+    "is_only_unseen",
     "nodes",
     "not_attempted",
+    "outcome",
     "packages",
     "put",
     "repairs_title",
@@ -62,7 +65,16 @@ UNDECIDED = "Not possible yet"
 NOT_ATTEMPTED = "Not attempted, and left for another run:"
 SKIPPED = "Skipped, because another repair of their node did not succeed:"
 # The state after a good renewal, if nothing is critical but applications that were down before.
-WORKLOAD_DOWN = "workload_down"
+WORKLOAD_DOWN: RunState = "workload_down"
+_OUTCOMES: dict[RunState, RunOutcome] = {
+    "healthy": "ok",
+    WORKLOAD_DOWN: "ok",
+    "broken": "broken",
+    "not_proven": "unproven",
+    "undone": "repair_pending",
+    "predicted": "repair_pending",
+}
+_UNSEEN = ("host.unreachable", "host.distribution")
 _NOT_PROVEN = "not proven healthy"
 _NAMED = 5  # the most items to name in one sentence
 
@@ -76,7 +88,9 @@ def cannot_settle(diagnosis: Diagnosis) -> bool:
     )
 
 
-def end(diagnosis: Diagnosis, would: int, done: Collection[StepReport] = (), repairs: bool = False) -> tuple[str, str]:
+def end(
+    diagnosis: Diagnosis, would: int, done: Collection[StepReport] = (), repairs: bool = False
+) -> tuple[RunState, str]:
     """Return the cluster's final state (docs/report.md), and why the exit code is 2, or "" if it is 0.
 
     `would` counts the steps that --check predicted, and `done` holds the step reports. Set `repairs` at the end of a
@@ -88,7 +102,7 @@ def end(diagnosis: Diagnosis, would: int, done: Collection[StepReport] = (), rep
     return state, plain(sentence)
 
 
-def _end(diagnosis: Diagnosis, would: int, done: Collection[StepReport], repairs: bool) -> tuple[str, str]:
+def _end(diagnosis: Diagnosis, would: int, done: Collection[StepReport], repairs: bool) -> tuple[RunState, str]:
     """Return how the run ended, such as "broken" or "healthy", and the message that explains it."""
     if diagnosis.down_before:
         others = tuple(finding for finding in diagnosis.findings if finding not in diagnosis.down_before)
@@ -129,9 +143,9 @@ def _end(diagnosis: Diagnosis, would: int, done: Collection[StepReport], repairs
     return "healthy", ""
 
 
-def _end_of_reboot(diagnosis: RebootDiagnosis, usual: tuple[str, str]) -> tuple[str, str]:
+def _end_of_reboot(diagnosis: RebootDiagnosis, usual: tuple[RunState, str]) -> tuple[RunState, str]:
     """Let the answers of check-reboot decide: a finding on a node outside --limit does not count."""
-    states = {"would_not_come_back": "broken", "could_not_tell": "not_proven"}
+    states: dict[str, RunState] = {"would_not_come_back": "broken", "could_not_tell": "not_proven"}
     if state := states.get(diagnosis.outlook.state):
         return state, f"{reboot_text.summary(diagnosis.outlook)}. The report above gives the reasons."
     if usual[0] in ("predicted", "undone"):
@@ -176,57 +190,63 @@ def save(
     done: Collection[StepReport],
     run_id: str,
     repairs: bool = False,
-    no_cause: dict[str, Any] | None = None,
+    no_cause: Joined[Clues, NoCauseData] | None = None,
     again: Collection[str] = DEFAULT,
-    summary: dict[str, Any] | None = None,
+    summary: SummaryData | None = None,
 ) -> str:
-    """Write report.json (docs/report.md) into the directory (atomically) and return its path."""
-
-    def with_choices(each: Any) -> dict[str, Any]:
-        return {**to_plain(each), "choices": choices.as_data(choices.listed([each], cluster, again))}
-
+    """Write report.json (docs/scripts.md) into the directory (atomically) and return its path."""
     state, ending = end(diagnosis, would, done, repairs)
-    data = {
+    about, last, forecast = Repairs(diagnosis, cluster, done, again), last_backup(cluster), diagnosis.forecast
+    data: ReportData = {
         "schema": 1,
         "run": run_id,
-        "judged_at": cluster.now.isoformat(),
+        "judged_at": cluster.now,
         "verdict": verdict(diagnosis, cluster),
+        "outcome": outcome(state, diagnosis),
         "state": state,
         "ending": ending,
         "summary": summary,
         "nodes": nodes(cluster.hosts),
         "not_in_inventory": list(coverage(cluster).unlisted if coverage(cluster).more else ()),
-        "last_backup": {"made": last[0].isoformat(), "location": last[1]} if (last := last_backup(cluster)) else None,
-        "etcd_files": [
-            {"host": host, "path": path, **to_plain(each)} for (host, path), each in cluster.salvages.items()
-        ],
-        "findings": [{**to_plain(f), "playbook": playbook_for(f.repair)} for f in diagnosis.findings],
-        "accepted": to_plain(diagnosis.accepted),
-        "functions": to_plain(table(cluster, diagnosis.findings)),
-        "workloads": to_plain(census(diagnosis, cluster)),
-        "containers": to_plain(container_census(cluster)),
+        "last_backup": {"made": last[0], "location": last[1]} if last else None,
+        "etcd_files": [Joined(each, {"host": host, "path": path}) for (host, path), each in cluster.salvages.items()],
+        "findings": about.findings(diagnosis.findings),
+        "accepted": about.findings(diagnosis.accepted),
+        "functions": table(cluster, diagnosis.findings),
+        "workloads": census(diagnosis, cluster),
+        "containers": container_census(cluster),
         "urls": [{"url": url, "answers": not error, "error": error} for url, error in cluster.urls.items()],
         "no_cause": no_cause,
-        "changes": to_plain(what_changed(diagnosis, cluster)),
+        "changes": what_changed(diagnosis, cluster),
         "paths": plain_paths(cluster),
-        "could_not_tell": to_plain(diagnosis.unknown),
-        "steps": [with_choices(step) for step in diagnosis.steps],
-        "refused": [{**with_choices(r), "means": _means(r.consent)} for r in diagnosis.refusals],
-        "undecided": to_plain(diagnosis.undecided),
-        "expected": to_plain(diagnosis.forecast),
-        "done": [with_choices(step) for step in done],
+        "could_not_tell": diagnosis.unknown,
+        "steps": [Joined(step, {"choices": about.choices(step)}) for step in diagnosis.steps],
+        "refused": about.refusals(diagnosis.refusals),
+        "undecided": about.refusals(diagnosis.undecided),
+        "expected": None,
+        "done": [Joined(step, {"choices": about.choices(step)}) for step in done],
     }
+    if forecast:
+        cleared, awaited = about.findings(forecast.cleared), about.findings(forecast.awaited)
+        data["expected"] = {"cleared": cleared, "awaited": awaited, "unknown": forecast.unknown}
     if isinstance(diagnosis, RebootDiagnosis):
         data["reboot"] = reboot_text.as_data(diagnosis.outlook)
-    return put(directory, "report.json", json.dumps(data, indent=2, sort_keys=True) + "\n")
+    return put(directory, "report.json", json.dumps(to_plain(data), indent=2, sort_keys=True) + "\n")
 
 
-def _means(consent: str) -> str:
-    """Return the explanations of all the consents that the text names."""
-    return ". ".join(filter(None, map(meaning, names_in(consent))))
+def outcome(state: RunState, diagnosis: Diagnosis) -> RunOutcome:
+    """Return the state for scripts, whose values never grow. A failed login proves nothing about the cluster."""
+    if state == "broken" and is_only_unseen(diagnosis) and not isinstance(diagnosis, RebootDiagnosis):
+        return "unproven"
+    return _OUTCOMES[state]
 
 
-def nodes(looked_at: Collection[Node]) -> list[dict[str, Any]]:
+def is_only_unseen(diagnosis: Diagnosis) -> bool:
+    """Tell whether the critical findings only say that nodes could not be inspected."""
+    return all(finding.code in _UNSEEN for finding in diagnosis.critical)
+
+
+def nodes(looked_at: Collection[Node]) -> list[NodeData]:
     """Describe how each node's inspection went, for a JSON report."""
     return [
         {"name": n.name, "groups": list(n.groups), "reachable": n.reachable, "why": n.why, "sections": n.sections}

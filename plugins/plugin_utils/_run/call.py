@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from typing import Any
 
 __all__ = ["VARIABLE", "Call", "current", "subcommand"]
@@ -27,6 +27,8 @@ class Call:
     began: float = 0
     # This is a run with --check, after which the command asks for consents and whether to make the changes.
     is_preview: bool = False
+    # The arguments that start the command again, even if it is not on the PATH.
+    launcher: list[str] = field(default_factory=list)
 
     def encoded(self) -> str:
         """Return the call as JSON, for the environment variable."""

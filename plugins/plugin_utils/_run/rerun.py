@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shlex
+import sys
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
@@ -25,6 +26,7 @@ __all__ = [
     "DEFAULT",
     "allowing",
     "another",
+    "argument_list",
     "assignment",
     "is_of_playbook",
     "mention",
@@ -92,6 +94,17 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
     name = mention(playbook, again)
     command = (first, *(word for word in words if word.startswith("-")), name) if first == _ANSIBLE else (name, *words)
     return with_values(command, values)
+
+
+def argument_list(command: Collection[str]) -> list[str]:
+    """Return the command for exec. Its program is the one that runs now, which need not be on the PATH."""
+    argv = shlex.split(" ".join(command))
+    called = call.current()
+    if called and called.launcher and argv[:1] == [called.program]:
+        return [*called.launcher, *argv[1:]]
+    if argv[:1] == [_ANSIBLE] and Path(sys.argv[0]).name == _ANSIBLE:
+        return [os.path.abspath(sys.argv[0]), *argv[1:]]
+    return argv
 
 
 def is_of_playbook(again: Collection[str]) -> bool:

@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from typing import Any
 
-__all__ = ["failure_of", "parts"]
+__all__ = ["WRONG_INPUT", "failure_of", "parts", "rejection"]
+
+WRONG_INPUT = "wrong_input"  # the key by which the command tells wrong input from any other failure
+
+
+def rejection(sentence: str) -> dict[str, Any]:
+    """Return the result of a task that fails because an option, a variable or the inventory is wrong."""
+    return {"changed": False, "failed": True, WRONG_INPUT: True, "msg": sentence}
 
 
 def parts(result: Any) -> tuple[str, Any, dict[str, Any]]:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from ..._inspect.network.traces import Connection
+from ...codec import INTERNAL
 
 __all__ = ["Hop", "Path"]
 
@@ -30,7 +31,7 @@ class Hop:
     # The command that would repair the hop.
     command: str = ""
     # What a repair needs to know. Each repair looks for its own type.
-    remedy: object = None
+    remedy: object = field(default=None, metadata=INTERNAL)
     # What the operator has to do, in the imperative, if the command does not say it.
     advice: str = ""
 

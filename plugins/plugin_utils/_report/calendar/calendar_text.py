@@ -11,6 +11,7 @@ from typing import Any
 
 from ...codec import to_plain
 from .. import report
+from ..data.shapes import RunOutcome
 from ..terminal import aligned, plain
 from .calendar import Calendar, Row, Unknown
 
@@ -64,12 +65,20 @@ def as_json(calendar: Calendar, run_id: str) -> str:
         "made_at": calendar.now.isoformat(),
         "renew_within_days": calendar.within.total_seconds() / 86400,
         "verdict": _verdict(calendar),
+        "outcome": _outcome(calendar),
         "counts": counts(calendar),
         "nodes": report.nodes(calendar.nodes),
         "certificates": to_plain(calendar.rows),
         "could_not_tell": to_plain(calendar.unknown),
     }
     return json.dumps(data, indent=2, sort_keys=True) + "\n"
+
+
+def _outcome(calendar: Calendar) -> RunOutcome:
+    """Return the reason of `ending` in one word for scripts."""
+    if any(row.critical for row in calendar.rows):
+        return "broken"
+    return "unproven" if any(each.critical for each in calendar.unknown) else "ok"
 
 
 def as_csv(calendar: Calendar) -> str:

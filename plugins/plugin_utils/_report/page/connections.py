@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
-from typing import Any
+from dataclasses import dataclass
 
 from ..._diagnose.network.failed import failed_connections
 from ..._diagnose.network.hops import Path
 from ..._diagnose.paths.paths import paths
 from ..._diagnose.views.connections import kubelets_tried
 from ..._diagnose.views.leases import heartbeats
-from ...codec import to_plain
+from ..._inspect.network.traces import Connection
 from ...model import Cluster
+from ..data.shapes import Joined, PathData
 
 __all__ = ["Connections", "connections", "plain_paths"]
 
@@ -32,14 +32,9 @@ class Connections:
     reach: dict[str, list[bool | None]]
 
 
-def plain_paths(cluster: Cluster) -> list[dict[str, Any]]:
+def plain_paths(cluster: Cluster) -> list[Joined[Connection, PathData]]:
     """Return the paths for report.json."""
-    found = []
-    for path in paths(cluster):
-        hops = [to_plain(replace(hop, remedy=None)) for hop in path.hops]
-        shown = [{key: value for key, value in hop.items() if key != "remedy"} for hop in hops]
-        found.append({**to_plain(path.connection), "hops": shown})
-    return found
+    return [Joined(path.connection, {"hops": path.hops}) for path in paths(cluster)]
 
 
 def connections(cluster: Cluster) -> Connections | None:

@@ -24,6 +24,8 @@ from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
 from ...model import Cluster, Diagnosis, Finding
 from ..consequences import walk
+from ..data.repairs import Repairs
+from ..data.shapes import SummaryData
 from ..entries import PLAN, PROBLEMS, Entry, Section, Writer
 from ..no_cause import NoCause
 from ..numbering import Numbering
@@ -181,14 +183,14 @@ def page_of(
     )
 
 
-def summary_of(page: Page) -> dict[str, Any]:
+def summary_of(page: Page, repairs: Repairs) -> SummaryData:
     """Return the page's first lines and all that is to be done, for report.json."""
     entries = (page.next_step, *page.to_do) if page.next_step else ()
     return {
         "state": page.opening.state,
         "problems": [each.text for each in page.opening.problems],
         "applications": page.opening.applications,
-        "to_do": [{"text": each.text, "command": " ".join(each.command)} for each in entries],
+        "to_do": [repairs.to_do(each.text, each.command, each.host) for each in entries],
     }
 
 

@@ -50,6 +50,8 @@ class NextStep(NamedTuple):
     decides: int = 0
     # The step in a few words, without a full stop. Every step with a command has them.
     task: str = ""
+    # The node on which the command is typed; empty for the control machine.
+    host: str = ""
 
 
 Stopped = dict[tuple[str, str], Refusal]  # by code and host
@@ -286,7 +288,7 @@ def _by_hand(finding: Finding, advice: Advice, no: Refusal | None, case: _Case) 
         text = f"{advice.text}."
     host, command = where_to_run(advice, finding, case.cluster)
     text = f"Solve {what} by hand: {text} Then run Kuberevive again. Begin on {host} with:"
-    return NextStep(text, (command,), task=f"Solve {what}")
+    return NextStep(text, (command,), task=f"Solve {what}", host=host)
 
 
 def _last_resort(trees: Sequence[Sequence[Finding]], case: _Case) -> list[NextStep]:

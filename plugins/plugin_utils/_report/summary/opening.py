@@ -17,7 +17,7 @@ from ..._repair.step_report import StepReport
 from ...model import Cluster, Diagnosis, Finding
 from ..node_ranges import NodeNames
 from ..numbering import Numbering, Problem
-from ..report import WORKLOAD_DOWN, end
+from ..report import WORKLOAD_DOWN, end, is_only_unseen
 from .customers import container_sentences, url_sentence
 from .headline import headline
 
@@ -25,7 +25,6 @@ __all__ = ["Headline", "Opening", "opening"]
 
 _MOST = 8  # problems
 _NAMED = 3  # workloads in one sentence
-_UNSEEN = ("host.unreachable", "host.distribution")
 _NO_API = ("apiserver.down", "apiserver.not_ready")
 _OF_NEW_PODS = ("start_pod", "pod_address", "volumes")
 # A health test -> what running pods cannot do if it fails.
@@ -99,7 +98,7 @@ def _state(diagnosis: Diagnosis) -> str:
 def _condition(diagnosis: Diagnosis, still: str = "") -> str:
     """Return what follows the words "The cluster"."""
     if critical := diagnosis.critical:
-        if all(each.code in _UNSEEN for each in critical):
+        if is_only_unseen(diagnosis):
             return "could not be inspected completely"
         return f"is {still}{'not healthy' if all(map(_is_beside_cluster, critical)) else 'broken'}"
     if diagnosis.unproven:

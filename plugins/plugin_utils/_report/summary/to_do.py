@@ -54,6 +54,6 @@ def to_do(
         if step.command and step.command in places:
             rest.append(Entry(step.text, " -", follows=f"({places[step.command]})"))
         else:
-            rest.append(Entry(step.text, " -", command=step.command))
+            rest.append(Entry(step.text, " -", command=step.command, host=step.host))
             places[step.command] = "the same command as earlier in this list"
-    return ToDo(Entry(first.text, command=first.command), rest, first.task if first.command else "")
+    return ToDo(Entry(first.text, command=first.command, host=first.host), rest, first.task if first.command else "")
