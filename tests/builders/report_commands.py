@@ -7,7 +7,7 @@ from typing import Any
 import yaml
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import is_bound, name_of, written
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import is_of_the_cluster
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import is_of_the_cluster, names_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import consents_in
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -32,6 +32,8 @@ def unanswered_questions(report: dict[str, Any], cluster: Cluster) -> list[str]:
                 f"{repair}: {name} is not bound" for name in new if not (is_bound(name) or is_of_the_cluster(name))
             ]
             for again in diagnosed(with_consents(cluster, consents)).refusals:
-                if f"{again.kind}@{again.host}" == repair and again.consent in map(name_of, consents):
+                if f"{again.kind}@{again.host}" == repair and set(names_in(again.consent)) & set(
+                    map(name_of, consents)
+                ):
                     found.append(f"{repair} still asks for {again.bound_consent} with {consents}")
     return found

@@ -105,6 +105,7 @@ def test_wrong_input(capfd: pytest.CaptureFixture[str], words: str, sentence: st
     out, err = capfd.readouterr()
     assert sentence in err
     assert sentence in json.loads(out)["errors"][0]
+    assert json.loads(out)["outcome"] == "wrong_input"
     assert "hunter2" not in out + err
 
 

@@ -8,7 +8,7 @@ from datetime import datetime, timezone
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import bind, is_covered, parsed
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import as_data, listed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import listed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Choice, Refusal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster as Facts
@@ -23,7 +23,7 @@ def refused(consent: str, kind: str = "ours", host: str = "m1", reason: str = "w
     """A refusal as report.json has it."""
     refusal = Refusal(kind, host, ("a.b",), reason, consent, **more)
     choices = listed([refusal], Facts((), datetime(2026, 1, 2, tzinfo=timezone.utc)), ("kuberevive recover",))
-    return {**to_plain(refusal), "choices": as_data(choices)}
+    return {**to_plain(refusal), "choices": to_plain(choices)}
 
 
 class Operator(Terminal):

@@ -19,12 +19,12 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.s
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.host import LastBackup
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.choices import (
-    as_data,
     as_lines,
     from_data,
     listed,
 )
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.codec import to_plain
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Choice, Cluster, Refusal
 
 AGAIN = ("kuberevive recover", "-i hosts.ini")
@@ -178,7 +178,7 @@ def test_every_consent_has_one_proposed_choice_and_ends_with_doing_nothing(name:
     assert proposed.command[-1] == f"--allow {name}"
     assert (found[-1].does, found[-1].command, bool(found[-1].leaves[0])) == ("do nothing", (), True)
     assert [line.text for line in as_lines(found, 80) if len(line.text) > 80 or {"{", "`"} & set(line.text)] == []
-    assert from_data(as_data(found)) == found
+    assert from_data(to_plain(found)) == found
 
 
 def test_a_refusal_that_nothing_can_answer_has_no_choices() -> None:

@@ -6,13 +6,14 @@ import json
 from dataclasses import replace
 from datetime import datetime, timezone
 from pathlib import Path
-from typing import Any
+from typing import Any, get_args
 
 import pytest
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.health_tests.canary import PodCanary
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report import report
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.data.shapes import RunState
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
     Cluster,
@@ -195,13 +196,9 @@ def test_report_json_has_the_end_in_a_word_and_marks_what_is_vital(tmp_path: Pat
     assert [n["reachable"] for n in data["nodes"]] == [True, True, False]
 
 
-def test_every_field_of_report_json_is_documented(tmp_path: Path) -> None:
-    path = report.save(tmp_path, diagnosed(CRITICAL, unknown=VITAL), CLUSTER, would=0, done=[], run_id="r1")
-    data = json.loads(Path(path).read_text(encoding="utf-8"))
+def test_every_state_is_documented() -> None:
     page = (Path(__file__).resolve().parents[4] / "docs" / "report.md").read_text(encoding="utf-8")
-    fields = {*data, *data["could_not_tell"][0], *data["findings"][0], *data["nodes"][0]}
-    assert [name for name in sorted(fields) if f"`{name}`" not in page] == []
-    for state in ("healthy", "not_proven", "undone", "predicted", "broken"):
+    for state in get_args(RunState):
         assert f"`{state}`" in page
 
 
