@@ -9,7 +9,8 @@ import sys
 from pathlib import Path
 
 import pytest
-from builders.replayed import replayed
+from builders.records import each
+from builders.replayed import of_today, replayed
 
 ROOT = Path(__file__).resolve().parents[2]
 SWAP_OFF = "repair.apply=swap_off"
@@ -38,18 +39,24 @@ def answer_of(done):
     return answer
 
 
+def with_swap_after_a_boot(folder):
+    """Return the inventory of healthy nodes, one of which has swap in its fstab. That repair needs a consent."""
+    answers = each(of_today("healthy"), lambda answer: answer.with_values("host", fstab_swap="/swap.img"), "m3")
+    return replayed(folder, "echo @done", answers)
+
+
 def swap_steps(report):
     return [step for step in report["done"] if step["kind"] == "swap_off"]
 
 
 @pytest.mark.slow
 def test_the_example_of_the_manual_makes_its_one_repair_with_a_bound_consent(run, tmp_path):
-    hosts = replayed(tmp_path, "echo @done")
+    hosts = with_swap_after_a_boot(tmp_path)
     example = re.search(r"```python\n(.*?)```", (ROOT / "docs/scripts.md").read_text(), re.DOTALL)[1]
     example = example.replace('"kuberevive"', repr(run.command)).replace('"hosts.ini"', repr(hosts.name))
     # A preview ends sooner than a recovery of recorded nodes, which never heal.
     done = run(sys.executable, "-c", example.replace('choice["argv"]', '[*choice["argv"], "--check"]'))
-    assert done.stdout in ("broken\n", "repair_pending\n"), done.stderr
+    assert done.stdout == "repair_pending\n", done.stderr
     (step,) = swap_steps(json.loads((tmp_path / "report.json").read_text()))
     assert (step["consent"], step["given_consent"]) == ("", SWAP_OFF)
     assert step["given_bound_consent"].startswith(f"{SWAP_OFF}@m3:")
@@ -57,12 +64,12 @@ def test_the_example_of_the_manual_makes_its_one_repair_with_a_bound_consent(run
 
 @pytest.mark.slow
 def test_the_argument_list_of_a_playbook_runs_as_it_is(run, tmp_path):
-    hosts = replayed(tmp_path, "echo @done").rename(tmp_path / "it's $(my) hosts.json")
+    hosts = with_swap_after_a_boot(tmp_path).rename(tmp_path / "it's $(my) hosts.json")
     reports = tmp_path / "my reports"
     variables = json.dumps({"kuberevive_report_dir": str(reports)})
     program = str(Path(sys.executable).with_name("ansible-playbook"))
     run(program, "-i", str(hosts), "kuberevive.cluster.diagnose", "-e", variables)
-    (refusal,) = (each for each in json.loads((reports / "report.json").read_text())["refused"] if each["consent"])
+    (refusal,) = json.loads((reports / "report.json").read_text())["refused"]
     (choice,) = (choice for choice in refusal["choices"] if choice["is_proposed"])
     done = run(*choice["argv"], "--check")
     (step,) = swap_steps(json.loads((reports / "report.json").read_text()))

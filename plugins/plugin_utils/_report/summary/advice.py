@@ -185,4 +185,6 @@ def _log(node: Node | None, component: str) -> str:
     if unit or component in (RUNTIME, "kubelet"):
         name = unit or ("containerd" if component == RUNTIME else component)
         return f"journalctl -u {shlex.quote(name)} -n 40 --no-pager"
+    if component == "etcd":  # each request of a diagnosis leaves this warning, which would fill the 20 lines
+        return "grep -hv gRPC-gateway /var/log/containers/etcd-* | tail -n 20"
     return f"tail -n 20 /var/log/containers/{component}-*"

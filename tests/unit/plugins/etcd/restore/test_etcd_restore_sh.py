@@ -163,6 +163,7 @@ def test_data_that_does_not_start_is_made_anew_from_the_database(node: Node, she
     if keys:
         assert answer.returncode == 0, answer.stdout + answer.stderr
         assert "@value bumped yes" in answer.stdout
+        assert ": 7 records, with the old versions of keys" in answer.stdout, "a backup counts fewer, as keys"
         assert len(node.read("etcd/member/restored-from").splitlines()) == 1
         assert node.read(f"vault/try/files{node.home}/etcd/member/snap/db") == "old"
         assert "\trestored etcd at revision 9\n" in node.read("vault/try/journal")
