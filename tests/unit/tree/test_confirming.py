@@ -22,7 +22,9 @@ def test_each_command_names_its_machine_and_only_reads():
 
 def test_a_comment_names_another_machine_than_the_sentence_before_the_block():
     block = "cd /etc\nls a    # on a control plane node: its files\nls b    # as on a control plane node\n"
-    found = confirmations_in("page", f"## How to confirm it\nOn the node:\n```sh\n{block}```\n## Next\n```sh\nls c\n```")
+    found = confirmations_in(
+        "page", f"## How to confirm it\nOn the node:\n```sh\n{block}```\n## Next\n```sh\nls c\n```"
+    )
     assert [(one.command, one.machine, one.before) for one in found] == [
         ("cd /etc", "any node", ()),
         ("ls a", "control plane", ("cd /etc",)),
