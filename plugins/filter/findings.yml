@@ -46,7 +46,7 @@ EXAMPLES: |
 
 RETURN:
   _value:
-    description: The findings, with the fields described in docs/report.md.
+    description: The findings, with the fields described in docs/report.schema.json.
     type: list
     elements: dict
     sample:

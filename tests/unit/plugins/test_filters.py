@@ -313,7 +313,7 @@ def examples() -> list[dict[str, Any]]:
     for path in sorted((ROOT / "plugins/filter").glob("*.yml")):
         tasks = yaml.safe_load(yaml.safe_load(path.read_text(encoding="utf-8"))["EXAMPLES"])
         plays.append({"name": path.stem, "hosts": "m1", "gather_facts": False, "tasks": tasks})
-    for page in ("certificate-report", "report"):
+    for page in ("certificate-report", "scripts"):
         blocks = re.findall(
             r"^```yaml\n(- .+?)^```", (ROOT / f"docs/{page}.md").read_text("utf-8"), re.DOTALL | re.MULTILINE
         )
