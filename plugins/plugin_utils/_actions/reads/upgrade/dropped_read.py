@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.upgrade.dropped_edits import dropped
-from ..._diagnose.upgrade.dropped_obstacles import named_paths, questions
-from ..._inspect.upgrade.dropped_files import Accepted, parse_accepted
-from .read import Known, NodeRead, Reader
-from .sections import MOST_NODES
+from ...._diagnose.upgrade.dropped_edits import dropped
+from ...._diagnose.upgrade.dropped_obstacles import named_paths, questions
+from ...._inspect.upgrade.dropped_files import Accepted, parse_accepted
+from ..read import Known, NodeRead, Reader
+from ..sections import MOST_NODES
 
 __all__: list[str] = []
 
