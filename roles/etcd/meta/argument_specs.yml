@@ -37,7 +37,7 @@ argument_specs:
             C(etcd.objects_unprotected), C(etcd.pods_unseen), C(etcd.primary_outdated), C(etcd.quorum_restore=HOST),
             C(etcd.quota_raise), C(etcd.snapshot_damaged), C(etcd.snapshot_foreign), C(etcd.snapshot_restore=HOST:PATH),
             C(etcd.start_empty), C(host.gone=HOST), C(node.end_maintenance), C(node.register), C(node.restart_kubelet),
-            C(pki.ca_renew_same_key), C(pki.new_keys), C(volume.wrong_disk=HOST:VOLUME).'
+            C(pki.ca_renew_same_key), C(pki.new_keys), C(upgrade.put_back), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
         default: []
