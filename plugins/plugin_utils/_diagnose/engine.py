@@ -29,6 +29,7 @@ from .logs.following import with_headlines
 from .paths.paths import with_hops
 from .progress.slowness import TOO_SLOW, with_slow_causes
 from .unanswered import explained
+from .upgrade.signs import without_restarts
 from .views.gone_hosts import joining
 from .views.last_shutdown import is_late, last_shutdown
 
@@ -50,7 +51,7 @@ _ORDER = """
     kubelet.kubelet kubelet.kubelet_credential
     kubelet.kubelet_flags kubelet.kubelet_serving kubelet.mirror_pods nodes.node_names nodes.nodes pki.pki
     pki.pki_files pki.pki_identity pki.pki_loaded pki.pki_trust pods.pod_needs pods.pods rbac.rbac nodes.rebuild
-    fencing.stranded nodes.roles runtime.runtime kubelet.static_pods apiserver.webhooks paths.packets
+    fencing.stranded nodes.roles runtime.runtime kubelet.static_pods upgrade.upgrade apiserver.webhooks paths.packets
     experiments.experiments
     runtime.layers pods.failed_pods volumes.stuck_volumes pki.stored_tokens holders.holders
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
@@ -123,6 +124,7 @@ def diagnose(cluster: Cluster, layers: Iterable[str] = LAYERS) -> tuple[tuple[Fi
                 outcomes.append(_outcome(each, node, verdict))
                 if isinstance(verdict, Found):
                     findings.append(_finding(declared[verdict.code or each.code], node, verdict))
+    findings, outcomes = without_restarts(findings, outcomes, cluster)
     followed = with_workload_causes(with_hops(tuple(findings), cluster), cluster)
     linked = link(followed, cluster, causes())
     if any(finding.code == TOO_SLOW for finding in linked):

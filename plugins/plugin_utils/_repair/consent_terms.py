@@ -632,6 +632,28 @@ TERMS = {
         loses=("changes that somebody has made inside a layer",),
         stays="pods keep failing with these images",
     ),
+    "upgrade.finish": Terms(
+        does="let kubeadm finish the upgrade on each control plane node, after a snapshot of etcd",
+        loses=(
+            "the way back, except with a snapshot from before the upgrade",
+            "the options of the earlier call, such as `--config`, `--skip-phases`, `--etcd-upgrade=false` and "
+            "`--certificate-renewal=false`, and `--patches` that no manifest has yet",
+            "edits by hand of the kubelet's `config.yaml`, and of the workloads of CoreDNS and kube-proxy",
+        ),
+        keeps=("what the manifests have now, such as the flags for encryption",),
+        risks=("each component restarts; with one control plane node, the API is down for some minutes",),
+        leaves=("the kubelets are still to be upgraded",),
+        instead="run `kubeadm upgrade` again yourself, with the options of the earlier call",
+        stays="the control plane keeps different versions",
+    ),
+    "upgrade.go_back": Terms(
+        does="restore the manifests from before `kubeadm upgrade`",
+        loses=("edits of these manifests since the upgrade began",),
+        keeps=("the renewed certificates, and a newer etcd that works",),
+        risks=("each component that goes back restarts",),
+        leaves=("the upgrade is still to do",),
+        stays="the control plane keeps different versions",
+    ),
     "volume.wrong_disk=HOST:VOLUME": Terms(
         does="let pods start although the disk of their volume ({}) is not mounted",
         loses=(

@@ -48,6 +48,7 @@ _OF_THE_CLUSTER = frozenset(
         *("etcd.quota_raise", "etcd.snapshot_damaged", "etcd.snapshot_foreign", "etcd.snapshot_restore"),
         *("etcd.start_empty", "host.address_move", "host.addresses_move", "host.gone", "node.gone", "node.rebuild"),
         *("pki.ca_renew_same_key", "pki.keys_from", "pki.new_keys", "pki.old_keys", "volume.wrong_disk"),
+        *("upgrade.finish", "upgrade.go_back"),
     )
 )
 # A host has only one thing that each of these is about, and the wording of the question changes as the repair goes on.

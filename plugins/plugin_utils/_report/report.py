@@ -17,6 +17,7 @@ from .._diagnose.common.grouping import grouped
 from .._diagnose.common.node_gates import expected_down
 from .._diagnose.common.sizes import counted
 from .._diagnose.health_tests.table import table
+from .._diagnose.upgrade.version_table import version_table
 from .._diagnose.views.backups import last_backup
 from .._diagnose.views.coverage import coverage
 from .._repair.consents import meaning, names_in
@@ -206,6 +207,7 @@ def save(
         "workloads": to_plain(census(diagnosis, cluster)),
         "containers": to_plain(container_census(cluster)),
         "urls": [{"url": url, "answers": not error, "error": error} for url, error in cluster.urls.items()],
+        "upgrade": to_plain(version_table(cluster)),
         "no_cause": no_cause,
         "changes": to_plain(what_changed(diagnosis, cluster)),
         "paths": plain_paths(cluster),

@@ -26,7 +26,8 @@ from .summary.glance import glance, own_checks
 from .summary.next_steps import chores, next_steps
 from .summary.opening import Opening, opening
 from .summary.to_do import LEFT, NEXT, ToDo, to_do
-from .terminal import WIDTH, Line, Paint, Tone, command, filled, plain, printed, wrapped
+from .summary.upgrade_text import upgrade_text
+from .terminal import WIDTH, Line, Paint, Tone, aligned, command, filled, plain, printed, wrapped
 from .told import Item, Told
 from .what_changed import what_changed
 
@@ -267,6 +268,10 @@ def _of_cluster(
     writer: Writer, diagnosis: Diagnosis, cluster: Cluster, columns: int, *, full: bool, is_end: bool
 ) -> Iterator[Line]:
     """Yield the lines on workloads and health tests, and the facts that are worth knowing."""
+    if upgrade := upgrade_text(cluster, writer.names):
+        yield from map(Line, ("", *filled(f"{upgrade.summary}:", columns)))
+        yield from (Line(f"   {row}") for row in aligned(upgrade.rows))
+        yield from (Line(text) for note in upgrade.notes for text in filled(note, columns, "   ", "     "))
     yield from _all_lines(customer_sections(cluster, writer.names, _CONTAINERS if full else _WORKLOADS), columns)
     workloads = None if container_census(cluster) else census(diagnosis, cluster)
     if workloads and (workloads.not_ready or workloads.unread):

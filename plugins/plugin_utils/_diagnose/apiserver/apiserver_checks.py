@@ -95,7 +95,7 @@ def flag_rejected(node: Node, cluster: Cluster) -> Verdict:
         "pki.cert_untrusted",
         "pki.certs_copied",
         *NO_STATIC_PODS,
-        "kubelet.upgrade_unfinished",
+        "kubelet.upgrade_unfinished@critical",
         *CONTAINER_UNUSABLE,
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",

@@ -147,7 +147,7 @@ def _state(node: Node, name: str) -> str:
         *SHARED_KEYS_UNUSABLE,
         "controllers.manifest_broken",
         *NO_STATIC_PODS,
-        "kubelet.upgrade_unfinished",
+        "kubelet.upgrade_unfinished@critical",
         *CONTAINER_UNUSABLE,
         "kubelet.named_file_missing",
         "pki.other_cert_damaged",

@@ -310,6 +310,7 @@ def data_owner(node: Node, cluster: Cluster) -> Verdict:
         "etcd.data_dir_empty",
         "etcd.member_removed",
         "etcd.data_owner_wrong",
+        "etcd.older_than_data",
         "kubelet.named_file_missing",
         "pki.certs_copied",
         "etcd.start_overdue",

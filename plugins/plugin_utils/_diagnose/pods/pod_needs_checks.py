@@ -40,7 +40,7 @@ _FEW = 3  # free addresses; a pod that is replaced needs a second one for a mome
     on="kubelets",
     needs=("kubelet",),
     at_boot="stays",
-    explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished"),
+    explained_by=("kubelet.node_reset", "runtime.down", "kubelet.upgrade_unfinished@critical"),
     runbooks=("failed-to-create-pod-sandbox",),
     advice=GET_IMAGE,
 )

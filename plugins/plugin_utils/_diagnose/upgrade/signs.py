@@ -2,13 +2,18 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from ..._inspect.text.versions import numbers_of
 from ..._inspect.upgrade.upgrade import KUBELET_BACKUP, UpgradeSigns
-from ...model import Cluster, Node, once
+from ...model import Cluster, Finding, Node, Outcome, once
 from ..views.leases import kubelet_version
 from ..views.static_pods import versions
 
-__all__ = ["at_work", "has_signs", "signs_of"]
+__all__ = ["at_work", "has_signs", "signs_of", "without_restarts"]
+
+_HANGING = 1800  # seconds; kubeadm gives each of the four components five minutes
+_NOT_OF_UPGRADES = ("host.", "runtime.", "boot.")
 
 
 def signs_of(node: Node) -> UpgradeSigns:
@@ -39,3 +44,27 @@ def has_signs(cluster: Cluster) -> bool:
         found |= {numbers_of(workload.tag) for workload in workloads or ()}
     is_lost = any(master.kubelet is not None and len(versions(master)) < 3 for master in cluster.masters)
     return is_lost or len(found - {()}) > 1
+
+
+def without_restarts(
+    findings: list[Finding], outcomes: list[Outcome], cluster: Cluster
+) -> tuple[list[Finding], list[Outcome]]:
+    """Turn what a running upgrade may cause into "could not tell": it restarts each component, and renews its files.
+
+    The findings about machines and container runtimes stay, and so do all if kubeadm seems to hang.
+    """
+    working = [node.name for node in at_work(cluster) if node.is_master and signs_of(node).runs_for < _HANGING]
+    if not working:
+        return findings, outcomes
+    kept = [finding for finding in findings if finding.code.startswith(_NOT_OF_UPGRADES)]
+    severities = {(finding.code, finding.host): finding.severity for finding in findings if finding not in kept}
+    why = f"an upgrade is running on {working[0]}, and restarts its control plane"
+
+    def doubted(outcome: Outcome) -> Outcome:
+        severity = severities.get((outcome.code, outcome.host))
+        if severity is None or outcome.state != "found":
+            return outcome
+        vital = "only a run after the upgrade shows whether this lasts" if severity == "critical" else ""
+        return replace(outcome, state="could_not_tell", why=why, vital=vital, has_run=False)
+
+    return kept, list(map(doubted, outcomes))

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from ..._inspect.kubelet.static_pods import StaticPod
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ..._inspect.text.versions import numbers_of
-from ...model import Cluster, Node
+from ...model import Node
 
-__all__ = ["STRAY", "Shadow", "not_started", "own_manifests", "running", "shadows", "tag_of", "upgraded", "versions"]
+__all__ = ["STRAY", "Shadow", "own_manifests", "running", "shadows", "tag_of", "versions"]
 
 # What editors, package managers and Ansible call their backups.
 STRAY = re.compile(r"(~|\.(bak|orig|old|save|backup|rpmsave|rpmnew|dpkg-\w+|sw[op]|\d{4}-\d\d-\d\d\S*))$")
@@ -68,58 +68,9 @@ def _version(pod: StaticPod) -> tuple[int, ...]:
     return numbers if len(numbers) == 3 else ()
 
 
-def upgraded(node: Node, cluster: Cluster) -> dict[str, tuple[str, str]]:
-    """Map each component that an unfinished upgrade of this node has reached to its old and new image tag.
-
-    kubeadm begins with etcd, which has versions of its own. etcd counts if all other masters differ only in an older
-    etcd, and the new image is missing: a node that a later kubeadm has joined has a newer etcd, too.
-    """
-    own, found = own_manifests(node), versions(node)
-    if len(set(found.values())) > 1:
-        old = own[min(found, key=found.__getitem__)]
-        return {name: (_tag(old), _tag(own[name])) for name, version in found.items() if version > _version(old)}
-    peers = [m for m in cluster.masters if m is not node]
-    members = [own_manifests(m).get("etcd") for m in peers if set(versions(m).values()) == set(found.values())]
-    older = [pod for pod in members if pod and "etcd" in own and () < _version(pod) < _version(own["etcd"])]
-    ahead = {"etcd": (_tag(older[0]), _tag(own["etcd"]))} if older and len(older) == len(peers) else {}
-    return ahead if _has_never_run(node, ahead) else {}
-
-
-def _has_never_run(node: Node, newer: dict[str, tuple[str, str]]) -> bool:
-    """Return whether the node lacks the new images and no others. If it lost others too, the new ones may have run."""
-    own = own_manifests(node)
-    if {name for name in own if _lacks_image(node, name)} != set(newer):
-        return False
-    return not any(_is_unlisted(node, name, old) for name, (old, __) in newer.items())
-
-
-def _is_unlisted(node: Node, component: str, tag: str) -> bool:
-    """Return whether the runtime's image list proves that tag missing. The list omits digests and other image names."""
-    pod, listed = own_manifests(node)[component], node.runtime.plane_images if node.runtime is not None else None
-    would_be_listed = pod.image.rpartition("/")[2] == f"{component}:{_tag(pod)}"
-    return listed is not None and would_be_listed and f"{component}:{tag}" not in listed
-
-
-def _lacks_image(node: Node, component: str) -> bool:
-    pod = own_manifests(node)[component]
-    if node.kubelet is not None and pod.image in node.kubelet.needs.missing_images:
-        return True
-    if {"etcd": node.etcd, "kube-apiserver": node.apiserver}.get(component, node.controllers) is None:
-        return False
-    is_ending = component == "kube-apiserver" and node.apiserver is not None and not node.apiserver.listening
-    is_down = is_ending or component not in running(node)
-    return is_down and _is_unlisted(node, component, _tag(pod))
-
-
 def tag_of(version: tuple[int, ...]) -> str:
     """Format a version as an image tag, such as v1.36.3."""
     return "v" + ".".join(map(str, version))
-
-
-def not_started(node: Node, cluster: Cluster) -> tuple[str, ...]:
-    """Return the upgraded components if none of them has run in its new version, else ()."""
-    newer = upgraded(node, cluster)
-    return tuple(newer) if _has_never_run(node, newer) else ()
 
 
 def running(node: Node) -> frozenset[str]:

@@ -11,7 +11,8 @@ from ..._diagnose.kubelet.kubelet_exit import needed_to_start
 from ..._diagnose.kubelet.removed_flags import is_obsolete
 from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
 from ..._diagnose.starting import exits
-from ..._diagnose.views.static_pods import upgraded
+from ..._diagnose.upgrade.fitting import is_etcd_too_old
+from ..._diagnose.upgrade.going_back import is_replaced
 from ...model import Cluster, Node, once
 from ..primitives.change_lines.hand_written import CONSENT, is_torn
 from .config_syntax import parses
@@ -47,10 +48,9 @@ def reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = 
         if not trouble.changes.worked:
             return ()
         trouble = replace(trouble, changes=trouble.changes.with_worked)
-    if component in upgraded(node, cluster) and any(
-        "/kubeadm-backup" in each.where for each in trouble.changes.references
-    ):
-        return ()  # upgrade_undo repairs this
+    is_saved_by_kubeadm = any("/kubeadm-backup" in each.where for each in trouble.changes.references)
+    if (is_saved_by_kubeadm and is_replaced(node, cluster, component)) or (component == "etcd" and is_etcd_too_old(node)):
+        return ()  # the repairs of an upgrade know which version may start
     return () if component in NODE and _may_start(cluster, node, trouble) else revert_candidates(trouble)
 
 

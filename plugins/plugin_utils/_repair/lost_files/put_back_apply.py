@@ -7,9 +7,11 @@ from functools import partial
 from typing import Any
 
 from ..._diagnose.common.named import named_in
+from ..._diagnose.upgrade.fitting import is_older_than_data
 from ..._diagnose.views.node_values import swapped
 from ..._inspect.etcd.etcd import wal_of
 from ..._inspect.records import FileFact
+from ..._inspect.text.manifests import image_of, pod_of
 from ...model import Step
 from ..host.unit_restore_plan import UnitArgs
 from ..kubelet.kubelet_flags_file_plan import FlagsFileArgs, adapted
@@ -122,8 +124,11 @@ def _manifests(step: Step[ManifestsArgs]) -> PutBack:
             text, origin = agreed_manifest(texts, of), f"that of {of['peer']}"
         else:
             text, origin = recovered(work, of)
+        if "data_version" in of and is_older_than_data(image := image_of(pod_of(text), "etcd"), of["data_version"]):
+            raise Refuse(f"{image}, from {origin}, is older than the data of etcd {of['data_version']}")
         wal = wal_of(text) if of["component"] == "etcd" else ""
-        return Text(text, origin, "600", of["peer"], {"wal": wal, "guessed": not of["peer"]})
+        # The search for later data would find the copy that kubeadm has made for its upgrade.
+        return Text(text, origin, "600", of["peer"], {"wal": wal, "guessed": not of["peer"] and "image" not in of})
 
     manifests = sorted(step.args["manifests"], key=lambda of: of["component"] == "etcd")
     files = [

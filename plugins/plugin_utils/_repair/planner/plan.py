@@ -18,6 +18,7 @@ from ..binding import bind, for_host, is_covered, name_of
 from ..consents import names_in, to_apply
 from ..guards.kubelet_gate.gate import check_kubelets
 from ..guards.shutdown_gate import ENDS_SHUTDOWN, check_shutdown
+from ..guards.upgrade_gate import check_upgrade
 from ..guards.volume_gate import check_volumes
 from ..phases import PHASE, PHASES
 from ..registry import Refuse
@@ -280,6 +281,7 @@ def _check_allowed(kind: registry.StepKind, node: Node, cluster: Cluster) -> Non
         raise Refuse(f"no node is changed: {cluster.locked_by.sentence}")
     if kind.kind == ENDS_SHUTDOWN:  # it needs no disk, and all other repairs wait for it
         return
+    check_upgrade(node, cluster)
     if twice := named_twice(cluster):
         names = " and ".join(next(iter(twice.values())))
         raise Refuse(f"no node is changed: {names} are the same machine: remove one of them from the inventory")

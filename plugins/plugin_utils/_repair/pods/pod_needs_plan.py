@@ -11,7 +11,8 @@ from ..._diagnose.common.unfinished import OF_IMAGES
 from ..._diagnose.kubelet.start_needs import lacks
 from ..._diagnose.runtime.runtime_data import damaged_images
 from ..._diagnose.views.backups import or_backup
-from ..._diagnose.views.static_pods import not_started
+from ..._diagnose.upgrade.going_back import not_started
+from ..._diagnose.upgrade.progress import FINISH
 from ..._diagnose.workloads.pod_needs import REFERENCE_PLUGINS, donors, image_donors, missing_files, missing_images
 from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
 from ..._inspect.runtime.runtimes import abilities
@@ -78,8 +79,8 @@ def _plan_images(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
 
 
 def _is_wanted(finding: Finding, node: Node, cluster: Cluster) -> bool:
-    """Return False if copying the image would continue an unfinished upgrade, or if an edit names a wrong image."""
-    return not not_started(node, cluster) and not finding.cause.startswith("addon.")
+    """Return False if copying the image would continue an upgrade unasked, or if an edit names a wrong image."""
+    return (FINISH in cluster.allow or not not_started(node, cluster)) and not finding.cause.startswith("addon.")
 
 
 def _effect_images(node: Node, args: ImageCopyArgs) -> Node:

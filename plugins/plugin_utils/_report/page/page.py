@@ -34,6 +34,7 @@ from ..summary.glance import certificates, glance
 from ..summary.next_steps import chores, next_steps
 from ..summary.opening import Opening, opening
 from ..summary.to_do import to_do
+from ..summary.upgrade_text import UpgradeText, upgrade_text
 from ..terminal import command, plain
 from ..what_changed import what_changed
 from .changes import Past, change_timelines
@@ -110,6 +111,8 @@ class Page:
     no_cause: NoCause | None = None
     # The required URLs, and the containers on the nodes.
     customers: list[Section] = field(default_factory=list)
+    # The versions, while an upgrade is not complete.
+    upgrade: UpgradeText | None = None
 
 
 def page_of(
@@ -176,6 +179,7 @@ def page_of(
         workloads=None if container_census(observed[1]) else census(*observed),
         customers=customer_sections(observed[1], writer.names, _WORKLOADS),
         no_cause=no_cause,
+        upgrade=upgrade_text(observed[1], writer.names),
         accepted=writer.accepted(diagnosis),
         reboot=as_rows(diagnosis.outlook, writer.names) if isinstance(diagnosis, RebootDiagnosis) else (),
     )

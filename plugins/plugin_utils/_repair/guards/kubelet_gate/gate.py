@@ -30,7 +30,7 @@ _RESTORING = ("named_file", "kubelet_resolver")
 # After these, the kubelet admits its pods as soon as an API server answers, whether it is restarted again or not.
 _STARTING = ("kubelet_start", "etcd_hold")
 # The phases whose steps can wait for an API server (put_off.py). Other steps ask all their questions at once.
-_WAITING = ("kubelet", "apiserver", "controllers", "kubelet_serving")
+_WAITING = ("kubelet", "apiserver", "controllers", "kubelet_serving", "upgrade")
 
 
 class Passed(NamedTuple):

@@ -7,6 +7,7 @@ import re
 from contextlib import suppress
 from typing import Any
 
+from ...._diagnose.upgrade.fitting import with_image
 from ...._inspect.backup import BACKUP
 from ...._inspect.etcd.etcd_gateway import coded
 from ...._inspect.text.manifests import ManifestUnreadable, address_pattern, image_of, pod_of
@@ -32,7 +33,9 @@ _ENTRY = re.compile(rb"\x0a\x14ClusterConfiguration\x12([\x80-\xff]*[\x00-\x7f])
 
 def recovered(work: Work, of: LostManifest) -> tuple[str, str]:
     """Return the text of the recovered manifest and its source. Raises StepRefused."""
-    if of.get("archived"):
+    if "image" in of:
+        text, source = _with_fitting_image(work, of), f"{of['source']}, with the image {of['image']}"
+    elif of.get("archived"):
         text, source = archived_manifest(work, of["path"]).decode(), BACKUP
     elif of["component"] == "etcd":
         return _recover_etcd(work, of)
@@ -47,6 +50,14 @@ def recovered(work: Work, of: LostManifest) -> tuple[str, str]:
             f"Secrets are encrypted, but {source} lacks --encryption-provider-config: restore the manifest manually",
         )
     return text, source
+
+
+def _with_fitting_image(work: Work, of: LostManifest) -> str:
+    text = read(work, of["source"], "", secret=True)
+    try:
+        return with_image(text, _image(text, of["component"]), of["image"], of["component"])
+    except ManifestUnreadable as error:
+        raise StepRefused("no_source", f"{of['source']} cannot be used, because {error}") from None
 
 
 def _of_kubeadm(work: Work, of: LostManifest) -> tuple[str, str]:

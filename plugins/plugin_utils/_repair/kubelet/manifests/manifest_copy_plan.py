@@ -1,4 +1,4 @@
-"""Repairs manifest_copy_remove and upgrade_undo: the control plane is to run from the right files."""
+"""Repair manifest_copy_remove: the control plane is to run from the right files."""
 
 from __future__ import annotations
 
@@ -109,65 +109,5 @@ same data and image.
 
 If the component runs from the copy, this needs the consent C(kubelet.manifest_shadowed): changes that were made long
 ago take effect.
-""",
-).register()
-
-
-class _UpgradeArgs(TypedDict):
-    rows: list[str]
-
-
-def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_UpgradeArgs]:
-    own, found = own_manifests(node), upgraded(node, cluster)
-    rows = [
-        f"{own[name].image}|{own[name].image.rpartition(f':{new}')[0]}:{old}|{own[name].path}"
-        for name, (old, new) in found.items()
-    ]
-    title = f"restore the manifest of {' and '.join(found)} {min(found.values())[0]} from the backup of kubeadm"
-    if "kubelet.upgrade_undo" not in cluster.allow:
-        raise Refuse(
-            f"the images of the upgrade are missing, so this would {title}",
-            "kubelet.upgrade_undo",
-            covers=rows,
-        )
-    return Planned(
-        title,
-        {"rows": rows},
-        "kubelet.upgrade_undo",
-        sh={"conf_dir": node.layout.conf_dir, **kubelet_reset_args(node, cluster)},
-    )
-
-
-def _effect_undo(node: Node, args: _UpgradeArgs) -> Node:
-    kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
-    pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
-    return replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
-
-
-def _upgrade_files(args: _UpgradeArgs) -> Iterator[FileChange]:
-    for row in args["rows"]:
-        new, old, path = row.split("|", 2)
-        yield FileChange(path, f"is replaced with kubeadm's backup, which has the image {old} instead of {new}")
-
-
-StepKind[_UpgradeArgs](
-    "upgrade_undo",
-    "kubelet",
-    3,
-    _plan_undo,
-    _effect_undo,
-    answers=(Case("kubelet.upgrade_unfinished", when=critical),),
-    scripts="upgrade_undo.sh",
-    precheck="upgrade_undo.sh",
-    files=_upgrade_files,
-    undo=Undoing("if_named", "the component would not start", stops=True),
-    doc="""Restore the manifests from before an interrupted upgrade.
-
-Only for components whose new image is not on the node, so that the new version has never run there. That does not
-follow if other images of the control plane are missing as well. The manifests come from the newest
-C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade has
-got no further, and all other members have the old version.
-
-Needs the consent C(kubelet.upgrade_undo).
 """,
 ).register()

@@ -10,6 +10,8 @@ from urllib.parse import urlsplit
 from ...._diagnose.common.enumerations import briefly
 from ...._diagnose.controllers.controllers import lost_manifests
 from ...._diagnose.edits.mirror_manifest import manifest_of
+from ...._diagnose.upgrade.fitting import fitting_manifest, is_etcd_too_old
+from ...._diagnose.upgrade.progress import facts_about
 from ...._diagnose.views import etcd_membership
 from ...._diagnose.views.backups import describe_backup, restore_consent, saved, saved_file
 from ...._diagnose.views.leases import kubelet_version
@@ -40,6 +42,8 @@ class ManifestsArgs(TypedDict):
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ManifestsArgs]:
     lost = _lost(node, {finding.code for finding in findings})
+    if planned := _of_upgrade(node, cluster, lost):
+        return planned
     moved = [path for path, there in lost.values() if not there]
     if _CONSENT not in cluster.allow:
         # To move it away is how a static pod is stopped, for example while etcd is restored from a backup.
@@ -63,7 +67,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         lost = {"etcd": lost["etcd"]}  # the others need it running, and are planned then
     manifests, consent = list[LostManifest](), ""
     for component, (path, __) in lost.items():
-        place: LostManifest = {"component": component, "path": path, "size": _size(node, path)}
+        place = _place(node, component, path)
         if len(cluster.masters) == 1:
             manifests.append({**place, **_sole_master_args(node, cluster, component, address)})
             continue
@@ -83,6 +87,30 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         else "from a backup or saved copy, or with kubeadm"
     )
     return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
+
+
+def _of_upgrade(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]]) -> Planned[ManifestsArgs] | None:
+    """Plan to restore the manifests that a stopped upgrade has lost from kubeadm's backups, or return None."""
+    etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else cast(PeerArgs, {})
+    manifests: list[LostManifest] = []
+    for component, (path, is_there) in lost.items():
+        fitting = fitting_manifest(node, cluster, component)
+        if fitting and (is_there or fitting.is_between_moves or _CONSENT in cluster.allow):
+            source: LostManifest = {"peer": "", "source": fitting.path, "image": fitting.image, "etcd": etcd}
+            manifests.append({**_place(node, component, path), **source})
+        elif component == "etcd" and is_etcd_too_old(node):
+            data = facts_about(node).etcd_data
+            raise Refuse(f"this node's kubeadm installs no etcd for data of {data}: set the image in {path} yourself")
+    images = briefly([of["image"].rpartition("/")[2] for of in manifests])
+    title = f"restore the manifests that the upgrade has left unusable, with {images}"
+    return Planned(title, {"manifests": manifests}) if manifests else None
+
+
+def _place(node: Node, component: str, path: str) -> LostManifest:
+    place: LostManifest = {"component": component, "path": path, "size": _size(node, path)}
+    if component == "etcd" and facts_about(node).etcd_data:
+        place["data_version"] = facts_about(node).etcd_data
+    return place
 
 
 def _saved(
@@ -107,7 +135,7 @@ def _saved(
         raise Refuse(reason, _GENERATED, covers=[f"{component} from {restore_consent(cluster)}" for component in lost])
     etcd = peer_args(node) if node.etcd is not None and node.etcd.linearizable else cast(PeerArgs, {})
     manifests: list[LostManifest] = [
-        {"component": component, "path": path, "size": _size(node, path), "peer": "", "archived": True, "etcd": etcd}
+        {**_place(node, component, path), "peer": "", "archived": True, "etcd": etcd}
         for component, (path, __) in lost.items()
     ]
     return Planned(f"restore {names} from {describe_backup(cluster)}", {"manifests": manifests}, _GENERATED)
@@ -193,7 +221,7 @@ def _lost(node: Node, codes: set[str]) -> dict[str, tuple[str, bool]]:
     directory = node.kubelet.manifests if node.kubelet is not None else node.layout.manifests_dir
     if api is not None and "apiserver.manifest_broken" in codes:
         found["kube-apiserver"] = (api.manifest.path, True) if api.manifest else (api.expected, False)
-    if etcd is not None and "etcd.manifest_broken" in codes:
+    if etcd is not None and codes & {"etcd.manifest_broken", "etcd.older_than_data"}:
         found["etcd"] = (etcd.manifest.path, True) if etcd.manifest else (f"{directory}/etcd.yaml", False)
     for name in lost_manifests(node):
         each = controllers.controller(name) if controllers is not None else None
@@ -277,6 +305,8 @@ def _effect(node: Node, args: ManifestsArgs) -> Node:
 
 
 def _manifest_file(of: LostManifest) -> FileChange:
+    if "image" in of:
+        return FileChange(of["path"], f"gets the text of {of['source']}, with the image {of['image']}")
     if not of["peer"]:
         return FileChange(of["path"], "is restored from a backup or a saved copy, or generated by kubeadm")
     source = Source([of["peer"]], of["source"], lambda peer, text: for_this_node(text, of))
@@ -293,6 +323,7 @@ StepKind[ManifestsArgs](
         "apiserver.manifest_broken",
         Case("etcd.manifest_broken", when=critical),
         "controllers.manifest_broken",
+        "etcd.older_than_data",
     ),
     apply="put_back_apply.py",
     free="replaces an empty or damaged manifest of the control plane",
@@ -313,7 +344,11 @@ lost, and the saved copy of a run has the fault that the run repaired. So this n
 C(kubelet.manifest_generated). If kubeadm cannot generate a manifest, or one that decrypts the Secrets, it is made of
 the last mirror pod that was ready. Refused if Secrets are encrypted and no such manifest would decrypt them.
 
-A manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this needs the
-consent C(kubelet.manifest_missing).
+A manifest that a stopped upgrade has lost comes from kubeadm's backup of it, without a consent. It keeps the old image
+if kubeadm had not installed the new manifest, and gets the new image otherwise. No source gives etcd an image that is
+older than its data.
+
+Any other manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this
+needs the consent C(kubelet.manifest_missing).
 """,
 ).register()

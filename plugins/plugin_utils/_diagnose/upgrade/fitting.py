@@ -1,0 +1,99 @@
+"""Which manifest fits a component that an upgrade has left without a usable one. Pure."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+from ..._inspect.text.versions import numbers_of
+from ..._inspect.upgrade.upgrade import BACKUP, STAGED
+from ...model import Cluster, Node
+from ..views.static_pods import own_manifests, tag_of
+from .progress import KUBERNETES, Version, facts_about, image_tag, image_version, made_by_this_kubeadm, upgrade_of
+
+__all__ = ["Fitting", "fitting_manifest", "is_etcd_too_old", "is_older_than_data", "with_image"]
+
+_REJECTS_EXPERIMENTAL_FLAGS = (3, 7)  # the first such etcd
+
+
+@dataclass(frozen=True)
+class Fitting:
+    """A manifest of the node, which has all its settings, and the image that the component must run."""
+
+    path: str
+    image: str
+    # kubeadm has moved the old manifest away, and has stopped before it moved the new one in.
+    is_between_moves: bool = False
+
+
+def is_older_than_data(image: str, data_version: str) -> bool:
+    """Tell whether this image of etcd is known to be too old for data of that version."""
+    return () < image_version(image)[:2] < numbers_of(data_version)
+
+
+def is_etcd_too_old(node: Node) -> bool:
+    """Tell whether the member does not answer, and its manifest has an older version than its data."""
+    manifest = own_manifests(node).get("etcd")
+    if manifest is None or node.etcd is None or node.etcd.status is not None or node.etcd.listening:
+        return False
+    return is_older_than_data(manifest.image, facts_about(node).etcd_data)
+
+
+def fitting_manifest(node: Node, cluster: Cluster, component: str) -> Fitting | None:
+    """Return what replaces the component's lost manifest, or that of an etcd which is too old; None if nothing does.
+
+    The old version only fits if kubeadm has not installed the new one, which may have written since. The new manifest
+    is then lost, so the old one gets the new image until kubeadm goes on.
+    """
+    if component == "etcd" and is_etcd_too_old(node):
+        own = own_manifests(node)["etcd"]
+        image = _etcd_image(node, own.image, may_have_run=True)
+        return Fitting(own.path, image) if image else None
+    upgrade = upgrade_of(cluster)
+    saved = [directory for directory in made_by_this_kubeadm(node, BACKUP) if directory.images.get(component)]
+    if upgrade is None or node.name not in upgrade.stopped or not saved:
+        return None
+    best = max(saved, key=lambda directory: image_version(directory.images[component]))
+    is_between_moves = any(component in directory.images for directory in made_by_this_kubeadm(node, STAGED)[:1])
+    image = best.images[component]
+    if component == "etcd":
+        image = _etcd_image(node, image, may_have_run=not is_between_moves)
+    elif not is_between_moves and image_version(image) < upgrade.target:
+        image = _retagged(image, _tag_for(node, upgrade.target))
+    path = f"{node.layout.conf_dir}/tmp/{best.name}/{component}.yaml"
+    return Fitting(path, image, is_between_moves) if image else None
+
+
+def with_image(text: str, old: str, new: str, component: str) -> str:
+    """Return the manifest with another image of its component."""
+    text = text.replace(old, new)
+    if component == "etcd" and image_version(new) >= _REJECTS_EXPERIMENTAL_FLAGS:
+        return re.sub(r"(?m)^ *- --experimental-.*\n", "", text)
+    return text
+
+
+def _etcd_image(node: Node, old: str, *, may_have_run: bool) -> str:
+    """Return the old image or the one that kubeadm installs, whichever can start on the data; "" if that is unknown."""
+    facts = facts_about(node)
+    new = _retagged(old, facts.kubeadm_etcd)
+    is_newer = image_version(new) > image_version(old)
+    if is_older_than_data(old, facts.etcd_data):
+        return new if is_newer and not is_older_than_data(new, facts.etcd_data) else ""
+    # The log may be ahead of the database. But a site that has chosen its own etcd has not pulled kubeadm's.
+    listed = node.runtime.plane_images if node.runtime is not None else None
+    if may_have_run and is_newer and f"etcd:{facts.kubeadm_etcd}" in (listed or ()):
+        return new
+    is_same_minor = image_version(new)[:2] == image_version(old)[:2]
+    return old if facts.etcd_data or is_same_minor or not may_have_run else ""
+
+
+def _tag_for(node: Node, target: Version) -> str:
+    """Return the tag of the new images, which may have the suffix of a vendor."""
+    images = [pod.image for name, pod in own_manifests(node).items() if name in KUBERNETES]
+    images += [image for directory in facts_about(node).named(STAGED) for image in directory.images.values()]
+    return next((image_tag(image) for image in images if image_version(image) == target), tag_of(target))
+
+
+def _retagged(image: str, tag: str) -> str:
+    repository, slash, name = image.partition("@")[0].rpartition("/")
+    return f"{repository}{slash}{name.partition(':')[0]}:{tag}"
