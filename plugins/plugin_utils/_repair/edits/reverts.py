@@ -49,7 +49,9 @@ def reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = 
             return ()
         trouble = replace(trouble, changes=trouble.changes.with_worked)
     is_saved_by_kubeadm = any("/kubeadm-backup" in each.where for each in trouble.changes.references)
-    if (is_saved_by_kubeadm and is_replaced(node, cluster, component)) or (component == "etcd" and is_etcd_too_old(node)):
+    if (is_saved_by_kubeadm and is_replaced(node, cluster, component)) or (
+        component == "etcd" and is_etcd_too_old(node)
+    ):
         return ()  # the repairs of an upgrade know which version may start
     return () if component in NODE and _may_start(cluster, node, trouble) else revert_candidates(trouble)
 

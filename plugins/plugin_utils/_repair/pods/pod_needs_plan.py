@@ -10,9 +10,9 @@ from ..._diagnose.common.enumerations import briefly
 from ..._diagnose.common.unfinished import OF_IMAGES
 from ..._diagnose.kubelet.start_needs import lacks
 from ..._diagnose.runtime.runtime_data import damaged_images
-from ..._diagnose.views.backups import or_backup
 from ..._diagnose.upgrade.going_back import not_started
 from ..._diagnose.upgrade.progress import FINISH
+from ..._diagnose.views.backups import or_backup
 from ..._diagnose.workloads.pod_needs import REFERENCE_PLUGINS, donors, image_donors, missing_files, missing_images
 from ..._inspect.kubelet.kubelet import KubeletFacts, settings_in
 from ..._inspect.runtime.runtimes import abilities

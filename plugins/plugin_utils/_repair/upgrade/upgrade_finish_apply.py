@@ -54,7 +54,7 @@ def apply(work: Work, step: Step[FinishArgs]) -> Iterator[StepResult]:
     if not members:
         raise StepRefused("no_snapshot", f"no host of the inventory runs etcd: save a snapshot, and run {command}")
     yield snapshot(work, peer_args(node if node in members else members[0]))
-    kubelet, own = facts_of(node, KubeletFacts), own_manifests(node)
+    kubelet, runtime, own = facts_of(node, KubeletFacts), facts_of(node, RuntimeFacts), own_manifests(node)
     args = {
         **admin_args(node),
         "version": step.args["version"],
@@ -64,7 +64,7 @@ def apply(work: Work, step: Step[FinishArgs]) -> Iterator[StepResult]:
         "pods": list(own),
         "node": kubelet.node_name,
         "data_dir": node.etcd.data_dir if node.etcd is not None and "etcd" in own else "",
-        "cri_socket": facts_of(node, RuntimeFacts).socket,
+        "cri_socket": "" if runtime.kind == "docker" else runtime.socket,  # that of Docker has no CRI
     }
     work.say("upgrade", f"running {command}, which takes some minutes")
     yield work.outcome(work.pipe("upgrade_finish.sh", args), step.title)
@@ -146,9 +146,6 @@ def _generated(work: Work, node: Node, version: str, texts: Mapping[str, str]) -
 
 def _sealed(ask: Callable[[str], Answer]) -> dict[str, str]:
     try:
-        answer = unsealed(ask)
+        return unsealed(ask).values
     except KeyringError as error:
         raise StepRefused("not_generated", str(error)) from None
-    if answer.refused:
-        raise StepRefused(*answer.refused)
-    return answer.values

@@ -276,7 +276,7 @@ upgrade and the consent to restore it. Refused if a kubelet would be newer than 
 
 An etcd that works keeps its new version. One that does not start only goes back if its data has the old version.
 
-Needs the consent C(upgrade.go_back). If the new images are not on the node, so that the new version has never run there,
-C(kubelet.upgrade_undo) allows it, too. That does not follow if other images of the control plane are missing as well.
+Needs the consent C(upgrade.go_back). If the new images are not on the node, so that the new version has never run
+there, C(kubelet.upgrade_undo) allows it, too. That does not follow if other images of the control plane are missing.
 """,
 ).register()

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
-from ...._diagnose.views.static_pods import Shadow, own_manifests, running, shadows, upgraded
+from ...._diagnose.views.static_pods import Shadow, running, shadows
 from ...._diagnose.views.working_apiservers import is_serving
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ....model import Cluster, Finding, Node, facts_of
 from ...clients.api_access import asking_args
 from ...clients.etcd_args import member_of, voter_args
-from ...file_change import FileChange, moved_away
+from ...file_change import moved_away
 from ...guards.last_keys import refuse_if_last_keys
 from ...guards.quorum_args import Quorum, quorum_args
 from ...primitives.restart_component.restart_args import kubelet_reset_args
-from ...registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing, critical, with_sh
+from ...registry import Conditions, Planned, Refuse, Restarts, StepKind, Undoing, with_sh
 
 __all__ = ["ShadowArgs"]
 
