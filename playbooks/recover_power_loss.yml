@@ -189,6 +189,18 @@
         tasks_from: serving
         rolespec_validate: false
 
+- name: "Finish an upgrade that has stopped, one control plane node at a time"
+  hosts: "{{ groups['kr_upgrade'] | default([]) }}"
+  serial: 1
+  gather_facts: false
+  tags: [upgrade]
+  tasks:
+    - name: Run the due repairs
+      ansible.builtin.import_role:
+        name: kuberevive.cluster.apiserver
+        tasks_from: upgrade
+        rolespec_validate: false
+
 - name: Verify and report
   ansible.builtin.import_playbook: kuberevive.cluster.verify
   vars:

@@ -24,6 +24,9 @@
 - reason: Needs a shutdown whose controller is killed, which tests/scenarios/test_shutdown_interrupted.py plays.
   codes:
     - host.shutdown_waiting
+- reason: Needs a rollback by kubeadm after the new etcd has run, which no progress line leads to. Unit tests judge it from facts.
+  codes:
+    - etcd.older_than_data
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
     - etcd.replacement_unfinished

@@ -38,7 +38,7 @@ GO_BACK = "upgrade.go_back"  # a consent
 KUBERNETES = CONTROL_PLANE[1:]
 Version = tuple[int, ...]
 _DAY = 86400
-_GIVEN_UP = 7 * _DAY  # a try that has changed no version of Kubernetes is forgotten after this time
+_GIVEN_UP = 7 * _DAY  # a try that has left all manifests as they were is forgotten after this time
 
 
 @dataclass(frozen=True)
@@ -160,11 +160,15 @@ def _lost(node: Node) -> list[str]:
     return [name for name in CONTROL_PLANE if name in saved and name not in own_manifests(node)]
 
 
+def _has_replaced_etcd(node: Node) -> bool:
+    return any("etcd" in directory.images for directory in made_by_this_kubeadm(node, BACKUP))
+
+
 def _staged(node: Node) -> set[Version]:
     """Return the version that kubeadm has prepared and not installed everywhere, unless that try was given up."""
     levels = set(_levels(node).values())
     tries = facts_about(node).named(STAGED)[:1]
-    if len(levels) == 1 and not _lost(node):
+    if len(levels) == 1 and not _lost(node) and not _has_replaced_etcd(node):
         tries = tuple(directory for directory in tries if directory.age < _GIVEN_UP)
     return {version for version in _in(tries) if version > min(levels, default=())}
 
@@ -193,8 +197,7 @@ def _step(node: Node, cluster: Cluster, target: Version, configured: Version) ->
     if behind and target in _wanted(node).values():
         step = f"{'at' if _wanted(node)[behind[0]] == target else 'before'} {behind[0]}"
     elif behind and is_tried:
-        has_saved_etcd = any("etcd" in directory.images for directory in made_by_this_kubeadm(node, BACKUP))
-        step = "after etcd, before kube-apiserver" if has_saved_etcd else "before its first manifest"
+        step = "after etcd, before kube-apiserver" if _has_replaced_etcd(node) else "before its first manifest"
     elif not behind and any(version < target for version in _in(facts.named(BACKUP))):
         step = _later_step(node, cluster, target, configured)
     is_recent = bool(facts.directories) and facts.directories[0].age < _DAY

@@ -78,6 +78,8 @@ def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
     upgrade = upgrade_of(cluster)
     if upgrade is None or node.name not in upgrade.waiting or not upgrade.why_left:
         return Ok()
+    if upgrade.stopped and upgrade.idle is None:
+        return NotApplicable("nothing shows that kubeadm has set the newer image")
     if FINISH not in cluster.allow and any(not_started(cluster.node(host), cluster) for host in upgrade.stopped):
         return NotApplicable("the new version has not started where the upgrade has stopped")
     own = tag_of(min(versions(node).values(), default=upgrade.old))

@@ -152,8 +152,9 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
     )
     findings, _ = diagnose(cluster)
     (root,) = (f for f in findings if not f.cause)
+    step = "at kube-scheduler, whose new image is missing" if is_missing else "before kube-apiserver"
     assert (root.summary, root.severity == "critical") == (
-        "an upgrade of m2 from v1.36.3 to v1.36.10 is unfinished",
+        f"an upgrade of m2 from v1.36.3 to v1.36.10 has stopped {step}",
         is_missing,
     )
     assert [step.kind for step in plan(cluster, findings)[0]] == planned
@@ -230,7 +231,7 @@ def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
     )
     findings, _ = diagnose(cluster)
     assert [(f.summary, f.severity) for f in findings] == [
-        (f"the control plane of {name} has v1.36.3, although the cluster was upgraded to v1.36.10", "warning")
+        (f"the upgrade to v1.36.10 has not reached the control plane of {name} (v1.36.3)", "warning")
         for name in ("m1", "m3")
     ]
     assert plan(cluster, findings)[0] == ()
