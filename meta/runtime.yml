@@ -114,6 +114,7 @@ plugin_routing:
     trial_close: {redirect: kuberevive.cluster.step}
     unit_limit: {redirect: kuberevive.cluster.step}
     unit_restore: {redirect: kuberevive.cluster.step}
+    upgrade_finish: {redirect: kuberevive.cluster.step}
     upgrade_undo: {redirect: kuberevive.cluster.step}
     volume_attach: {redirect: kuberevive.cluster.step}
     volume_release: {redirect: kuberevive.cluster.step}

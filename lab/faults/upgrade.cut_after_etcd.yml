@@ -1,5 +1,5 @@
 says: |
-  The API server was hardened by hand: it encrypts Secrets, and rejects anonymous requests, so its probes only connect. The power
+  The API server was hardened by hand: it encrypts Secrets, and its probes only connect, as without anonymous requests. The power
   failed during a real `kubeadm upgrade apply`, when etcd was new. kubeadm flushes no file, so the new manifest of etcd is empty.
 nodes: [m1]
 steps:
@@ -15,7 +15,7 @@ steps:
         - aescbc: {keys: [{name: key1, secret: "$(openssl rand -base64 32)"}]}
         - identity: {}
       EOF
-      sed -e "s|^    - --etcd-servers=.*|&\n    - --encryption-provider-config=$keys\n    - --anonymous-auth=false|" \
+      sed -e "s|^    - --etcd-servers=.*|&\n    - --encryption-provider-config=$keys|" \
         -e 's/httpGet:/tcpSocket:/' -e '/path: \/\(live\|ready\)z/d' -e '/scheme: HTTPS/d' $manifest >/root/edited
       mv /root/edited $manifest
       timeout 300 sh -c 'until pgrep -f "^kube-apiserver .*--encryptio[n]" && kubectl --request-timeout=3s get --raw /readyz; do sleep 2; done' >/dev/null 2>&1

@@ -6,15 +6,19 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: upgrade_undo
-short_description: Restore the manifests from before an interrupted upgrade
+short_description: Take back an upgrade that has stopped
 version_added: 1.0.0
 description:
-  - Only for components whose new image is not on the node, so that the new version has never run there. That does not
-    follow if other images of the control plane are missing as well. The manifests come from the newest
-    C(tmp/kubeadm-backup-manifests-*) that has the version of the other components. etcd is only changed if the upgrade
-    has got no further, and all other members have the old version.
-  - Needs the consent C(kubelet.upgrade_undo).
-  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the component would not start.
+  - Restores the manifests from the newest C(tmp/kubeadm-backup-manifests-*) that has the old version, and moves those
+    that kubeadm has prepared to the run directory. That is safe while no API server of a newer minor version has run,
+    and C(kubeadm-config) has the old version. Later, it is only done by C(restore-etcd.yml), with a snapshot from
+    before the upgrade and the consent to restore it. Refused if a kubelet would be newer than the API server.
+  - An etcd that works keeps its new version. One that does not start only goes back if its data has the old version.
+  - Needs the consent C(upgrade.go_back). If the new images are not on the node, so that the new version has never run
+    there, C(kubelet.upgrade_undo) allows it, too. That does not follow if other images of the control plane are
+    missing.
+  - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the upgrade would be half done
+    again.
 options:
   allow:
     description:
@@ -27,7 +31,7 @@ extends_documentation_fragment:
 """
 
 EXAMPLES = r"""
-- name: Restore the manifests from before an interrupted upgrade
+- name: Take back an upgrade that has stopped
   kuberevive.cluster.upgrade_undo:
 """
 

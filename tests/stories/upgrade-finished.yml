@@ -23,7 +23,7 @@ prove:
   - at: m1
     sh: |
       [ "$(grep -l 'image: .*:v1.34.3$' /etc/kubernetes/manifests/* | wc -l)" = 3 ]
-      pgrep -ax kube-apiserver | grep -e --encryption-provider-config | grep -q -e --anonymous-auth=false
+      pgrep -ax kube-apiserver | grep -q -e --encryption-provider-config
       ! grep -q httpGet /etc/kubernetes/manifests/kube-apiserver.yaml || exit 1
       kubectl get secrets -A -o name
       kubectl -n kube-system get configmap kubeadm-config -o yaml | grep 'kubernetesVersion: v1.34.3'
