@@ -28,6 +28,7 @@ def before(masters=3, allow=()):
         kubelet="1.36.3",
         kubeadm="1.37.2",
         kubeadm_age=3600,
+        boot_age=10**8,
         kubeadm_etcd="3.7.1-0",
         etcd_data="3.6",
         configured="1.36.3",
@@ -36,7 +37,7 @@ def before(masters=3, allow=()):
     cluster = replace(cluster, nodes=tuple(replace(n, upgrade=facts) if n.is_master else n for n in cluster.nodes))
     for master in cluster.masters:
         config = replace(master.kubelet.config, mtime=master.host.node_time - 10**7)
-        cluster = changed(changed(cluster, master.name, "host", uptime=10**6), master.name, "kubelet", config=config)
+        cluster = changed(cluster, master.name, "kubelet", config=config)
     return cluster
 
 

@@ -367,7 +367,7 @@ TERMS = {
     "kubelet.upgrade_undo": Terms(
         does="restore the manifests from before `kubeadm upgrade`",
         leaves=("the upgrade is still to do",),
-        instead="get the new images and finish the upgrade, then run again",
+        first="get the new images with `kubeadm config images pull`, then run again to finish the upgrade",
         stays="the upgraded components do not start without their images",
     ),
     "network.delete_pod": Terms(

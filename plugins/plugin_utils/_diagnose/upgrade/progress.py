@@ -239,7 +239,7 @@ def _why_left(masters: list[Node], cluster: Cluster, target: Version, idle: int 
     for master in masters:
         # A planned reboot comes before the node's new kubeadm, or after its new kubelet.
         is_midway = has_kubeadm_for(master, target) and numbers_of(kubelet_version(master, cluster)) < target
-        uptime = master.host.uptime if master.host is not None else 0
-        if is_midway and 0 < uptime < min(idle, facts_about(master).kubeadm_age):
+        facts = facts_about(master)
+        if is_midway and 0 < facts.boot_age < min(idle, facts.kubeadm_age):
             return f"{master.name} has booted in the middle of the upgrade"
     return ""

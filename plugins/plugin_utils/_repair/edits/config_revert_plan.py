@@ -81,7 +81,9 @@ def _components(finding: Finding, cluster: Cluster) -> list[str]:
     if code and code not in _BACK_OFF:
         about = tuple(each for each in about if host == finding.host and each in _ABOUT.get(code, ()))
         return [each for each in about if _is_suspect(cluster, finding, each)]
-    named = [each for each in COMPONENTS if _is_named(cluster, finding, each)]
+    # No edit of another file damages a manifest.
+    possible = about if finding.code.endswith(".manifest_broken") else COMPONENTS
+    named = [each for each in possible if _is_named(cluster, finding, each)]
     if finding.code == "kubelet.pods_stuck" and finding.severity == "critical" and not named:
         about = (RUNTIME,) if _is_of_same_topic(cluster, finding) else ()
     return [each for each in about if _is_suspect(cluster, finding, each)] or named

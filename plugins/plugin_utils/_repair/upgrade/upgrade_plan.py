@@ -188,9 +188,9 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
     title = "move away the manifests that kubeadm has prepared for the upgrade"
     if earlier:
         title = f"restore the manifest of {' and '.join(earlier)} {min(earlier.values())} from the backup of kubeadm"
+    if GO_BACK not in cluster.allow and _NEVER_STARTED not in cluster.allow:
+        raise Refuse(f"the images of the upgrade are missing, so this would {title}", _NEVER_STARTED, covers=rows)
     consent = GO_BACK if GO_BACK in cluster.allow else _NEVER_STARTED
-    if consent not in cluster.allow:
-        raise Refuse(f"the images of the upgrade are missing, so this would {title}", consent, covers=rows)
     if not unstarted:
         _refuse_unsafe(node, cluster)
     args = _UndoArgs(

@@ -71,7 +71,7 @@ GOING_WELL = {
     "leftovers": leftovers,
     "a try that was given up": lambda: upgraded(before(allow=[FINISH]), "m1", 0, age=30 * DAY),
     "a reboot before the node's kubeadm": lambda: changed(
-        changed(complete(before(), "m1"), "m2", "host", uptime=300), "m2", "upgrade", kubeadm_age=100
+        changed(complete(before(), "m1"), "m2", "upgrade", boot_age=300), "m2", "upgrade", kubeadm_age=100
     ),
 }
 
@@ -148,7 +148,7 @@ def test_the_step_and_the_order_of_the_nodes(step):
 @pytest.mark.parametrize(
     "change",
     [
-        lambda cluster: changed(cluster, "m2", "host", uptime=300),
+        lambda cluster: changed(cluster, "m2", "upgrade", boot_age=300),
         lambda cluster: changed(cluster, "m1", "upgrade", finishing=("1.37.2",)),
         lambda cluster: complete(cluster, "m1", age=2 * DAY),
     ],

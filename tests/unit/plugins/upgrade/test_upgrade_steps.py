@@ -35,14 +35,15 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
     node.program("kubelet", "echo Kubernetes v1.33.4")
     files = {
         "tmp/kubeadm-upgraded-manifests1/kube-scheduler.yaml": "",
-        "tmp/kubeadm-backup-manifests-1/etcd.yaml": "    image: r:5000/etcd:3.5.21-0\n",
-        "tmp/kubeadm-backup-manifests-1 (copy)/etcd.yaml": "    image: other\n",
+        "tmp/kubeadm-backup-manifests-1/etcd.yaml": f"    - --data-dir={tmp_path}/data\n    image: r:5000/etcd:3.5.21-0\n",
+        "tmp/kubeadm-backup-manifests-0 (copy)/etcd.yaml": "    image: other\n",
         "vault/run0/kubeadm-upgrade-v1.34.3.log": "",
     }
     for name, text in files.items():
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).write_text(text)
-    (tmp_path / "db").write_bytes(gzip.decompress((FIXTURES.parent / "etcd/snapshot.db.gz").read_bytes()))
+    (tmp_path / "data/member/snap").mkdir(parents=True)
+    (tmp_path / "data/member/snap/db").write_bytes(gzip.decompress((FIXTURES.parent / "etcd/snapshot.db.gz").read_bytes()))
     config = {"data": {"ClusterConfiguration": "etcd: {imageTag: 3.5.1}\nkubernetesVersion: v1.33.4\n"}}
     proxy = {"spec": {"template": {"spec": {"containers": [{"image": "r/kube-proxy:v1.33.4"}]}}}}
     node.answers(
@@ -51,7 +52,7 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
             "GET /apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy": [(200, json.dumps(proxy))],
         }
     )
-    answer = node.run("upgrade.sh", is_master="true", asks_api="true", etcd_database=tmp_path / "db")
+    answer = node.run("upgrade.sh", is_master="true", asks_api="true", data_dir="")
     facts = parse(answer.values, answer.rest)
     assert (facts.kubeadm, facts.kubeadm_etcd, facts.kubelet) == ("1.34.3", "3.6.5-0", "1.33.4")
     assert (facts.configured, facts.addons) == ("1.33.4", {"kube-proxy": "r/kube-proxy:v1.33.4"})
