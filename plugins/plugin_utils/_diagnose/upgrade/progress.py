@@ -55,7 +55,7 @@ class Upgrade:
     waiting: tuple[str, ...]
     # Why nobody seems to go on with these masters; empty if the operator may just be between two nodes.
     why_left: str
-    # The seconds since kubeadm last changed one of its directories; None if none is known.
+    # The seconds since kubeadm last changed one of its directories; None if nothing shows that it has begun.
     idle: int | None
 
     @property
@@ -116,7 +116,7 @@ def upgrade_of(cluster: Cluster) -> Upgrade | None:
     ages = {master.name: facts.directories[0].age for master in masters if (facts := facts_about(master)).directories}
     if ages and not stopped and not waiting and _has_old_proxy(masters, old):
         stopped = {min(ages, key=ages.__getitem__): "before the add-ons"}
-    idle = min(ages.values(), default=None)
+    idle = min(ages.values()) if any(_has_begun(master, old, target) for master in masters) else None
     if at_work(cluster):
         return Upgrade(old, target, configured, {}, tuple(master.name for master in waiting), "", idle)
     why_left = f"kubeadm has stopped on {min(stopped)}" if stopped else _why_left(masters, cluster, target, idle)
@@ -152,6 +152,13 @@ def _in(directories: Iterable[Directory]) -> set[Version]:
     """Return the versions of Kubernetes in the manifests of these directories."""
     images = (image for directory in directories for name, image in directory.images.items() if name in KUBERNETES)
     return set(map(image_version, images)) - {()}
+
+
+def _has_begun(node: Node, old: Version, target: Version) -> bool:
+    """Tell whether the node has a directory of this upgrade. An image that was set by hand leaves none."""
+    facts = facts_about(node)
+    is_of_new_kubeadm = has_kubeadm_for(node, target) and bool(made_by_this_kubeadm(node, STAGED))
+    return is_of_new_kubeadm or old in _in(facts.named(BACKUP)) or target in _in(facts.named(STAGED))
 
 
 def _lost(node: Node) -> list[str]:

@@ -13,6 +13,7 @@ from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to
 from ..._diagnose.starting import exits
 from ..._diagnose.upgrade.fitting import is_etcd_too_old
 from ..._diagnose.upgrade.going_back import is_replaced
+from ..._diagnose.upgrade.progress import upgrade_of
 from ...model import Cluster, Node, once
 from ..primitives.change_lines.hand_written import CONSENT, is_torn
 from .config_syntax import parses
@@ -49,6 +50,7 @@ def reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = 
             return ()
         trouble = replace(trouble, changes=trouble.changes.with_worked)
     is_saved_by_kubeadm = any("/kubeadm-backup" in each.where for each in trouble.changes.references)
+    is_saved_by_kubeadm |= (upgrade := upgrade_of(cluster)) is not None and upgrade.idle is not None
     if (is_saved_by_kubeadm and is_replaced(node, cluster, component)) or (
         component == "etcd" and is_etcd_too_old(node)
     ):

@@ -103,6 +103,12 @@ def test_an_edit_that_has_worked_is_neither_named_nor_shown_nor_offered():
     assert outcome(finding, started=20) == (False, False, False)
 
 
+@pytest.mark.parametrize(("code", "is_offered"), [("etcd.member_unreachable", True), ("etcd.manifest_broken", False)])
+def test_no_edit_of_another_file_damages_a_manifest(code, is_offered):
+    finding = Finding(code, "w1", "critical", "etcd does not run", ("mirror.example/pause:3",))
+    assert outcome(finding, started=-20)[2] is is_offered
+
+
 @pytest.mark.parametrize(("name", "is_suspect"), [("zz-kuberevive-TasksMax.conf", False), ("20-limits.conf", True)])
 def test_a_drop_in_of_a_repair_is_no_suspect(name, is_suspect):
     path = f"/etc/systemd/system/containerd.service.d/{name}"

@@ -203,8 +203,9 @@ def test_a_node_without_the_new_kubeadm_is_passed_over():
     assert refusals["upgrade_finish@m2"].reason.endswith(f"or run {NODE} there")
 
 
-def test_no_upgrade_is_started_for_an_image_that_was_set_by_hand():
-    cluster = with_manifest(before(allow=[FINISH]), "m1", "kube-scheduler", NEW["kube-scheduler"])
+@pytest.mark.parametrize("make", [lambda: before(allow=[FINISH]), leftovers])
+def test_no_upgrade_is_started_for_an_image_that_was_set_by_hand(make):
+    cluster = with_manifest(make(), "m1", "kube-scheduler", NEW["kube-scheduler"])
     assert "kubelet.upgrade_unfinished@m1" in found(cluster)
     assert planned(cluster) == ([], {})
 
