@@ -22,6 +22,7 @@ ReportData:
   functions: The health tests.
   workloads: The applications. Null if they were not read, or if steps are only predicted.
   containers: What the nodes say about the applications if the API cannot tell, else null.
+  upgrade: The versions, while an upgrade is not complete. Otherwise null.
   urls: The required URLs. Empty between the repairs of a run.
   no_cause: What is known about the symptoms for which no repair is left, or null.
   changes: What has recently changed on each node with a problem.
@@ -142,6 +143,20 @@ DataPath:
   node: That node.
   claim: NAMESPACE/NAME of its claim. Empty for a hostPath of the pod itself.
   is_temporary: It only has that path while the pod exists.
+VersionTable:
+  state: Whether kubeadm is running, the upgrade is under way and waits for your next step, or it has stopped.
+  summary: The same in words that may change.
+  next_step: What you do next to complete the upgrade, in words that may change.
+  nodes: The versions of each node, without a leading v.
+  kubeadm_config: The version of Kubernetes in kubeadm-config. Empty if it was not read.
+  addons: The tag of the image of kube-proxy and of coredns, if they were read.
+NodeVersions:
+  host: The node.
+  running: What each running program says of its version.
+  tags: The tag of the image in each manifest of the control plane.
+  installed: The versions of the installed kubelet and kubeadm.
+  etcd_data: MAJOR.MINOR of the database of etcd. Empty if it was not read.
+  stopped: Where kubeadm has stopped on this node, in words that may change.
 ContainerCensus:
   why: Why the API cannot tell.
   workloads: The workloads that have containers on the nodes, required ones first.

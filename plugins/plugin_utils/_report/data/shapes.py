@@ -14,6 +14,7 @@ from ..._diagnose.cold.answers import Answer, QuorumAnswer, State
 from ..._diagnose.common.clues import Clues
 from ..._diagnose.health_tests.table import Row
 from ..._diagnose.network.hops import Hop
+from ..._diagnose.upgrade.version_table import VersionTable
 from ..._inspect.etcd.salvage import Salvage
 from ..._inspect.network.traces import Connection
 from ..._repair.step_report import StepReport
@@ -168,6 +169,7 @@ class ReportData(_OfCheckReboot):
     functions: tuple[Row, ...]
     workloads: Census | None
     containers: ContainerCensus | None
+    upgrade: VersionTable | None
     urls: list[UrlData]
     no_cause: Joined[Clues, NoCauseData] | None
     changes: list[NodeChanges]

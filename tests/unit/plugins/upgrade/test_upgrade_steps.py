@@ -35,7 +35,7 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
     node.program("kubelet", "echo Kubernetes v1.33.4")
     files = {
         "tmp/kubeadm-upgraded-manifests1/kube-scheduler.yaml": "",
-        "tmp/kubeadm-backup-manifests-1/etcd.yaml": f"    - --data-dir={tmp_path}/data\n    image: r:5000/etcd:3.5.21-0\n",
+        "tmp/kubeadm-backup-manifests-1/etcd.yaml": f"    - --data-dir={tmp_path}/data\n    image: r/etcd:3.5.21-0\n",
         "tmp/kubeadm-backup-manifests-0 (copy)/etcd.yaml": "    image: other\n",
         "vault/run0/kubeadm-upgrade-v1.34.3.log": "",
     }
@@ -43,7 +43,9 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
         (tmp_path / name).parent.mkdir(parents=True)
         (tmp_path / name).write_text(text)
     (tmp_path / "data/member/snap").mkdir(parents=True)
-    (tmp_path / "data/member/snap/db").write_bytes(gzip.decompress((FIXTURES.parent / "etcd/snapshot.db.gz").read_bytes()))
+    (tmp_path / "data/member/snap/db").write_bytes(
+        gzip.decompress((FIXTURES.parent / "etcd/snapshot.db.gz").read_bytes())
+    )
     config = {"data": {"ClusterConfiguration": "etcd: {imageTag: 3.5.1}\nkubernetesVersion: v1.33.4\n"}}
     proxy = {"spec": {"template": {"spec": {"containers": [{"image": "r/kube-proxy:v1.33.4"}]}}}}
     node.answers(
@@ -59,7 +61,7 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
     assert (facts.etcd_data, facts.finishing) == ("3.6", ("1.34.3",))
     assert {directory.name: directory.images for directory in facts.directories} == {
         "kubeadm-upgraded-manifests1": {"kube-scheduler": ""},
-        "kubeadm-backup-manifests-1": {"etcd": "r:5000/etcd:3.5.21-0"},
+        "kubeadm-backup-manifests-1": {"etcd": "r/etcd:3.5.21-0"},
     }
 
 
