@@ -62,7 +62,7 @@ def test_the_example_of_the_manual_makes_its_one_repair_with_a_bound_consent(run
     assert step["given_bound_consent"].startswith(f"{SWAP_OFF}@m3:")
 
 
-@pytest.mark.slow
+@pytest.mark.release
 def test_the_argument_list_of_a_playbook_runs_as_it_is(run, tmp_path):
     hosts = with_swap_after_a_boot(tmp_path).rename(tmp_path / "it's $(my) hosts.json")
     reports = tmp_path / "my reports"
@@ -81,11 +81,11 @@ def test_the_argument_list_of_a_playbook_runs_as_it_is(run, tmp_path):
     "words",
     [
         "diagnose -e kuberevive_time_factor=soon",
-        "recover --allow etcd.everything",
+        pytest.param("recover --allow etcd.everything", marks=pytest.mark.release),
         "diagnose -e @missing.yml",
-        "diagnose --limit nobody",
-        "rollback --run 20260102T030405Z-1f2e3d4c",
-        "shutdown --within soon --yes",
+        pytest.param("diagnose --limit nobody", marks=pytest.mark.release),
+        pytest.param("rollback --run 20260102T030405Z-1f2e3d4c", marks=pytest.mark.release),
+        pytest.param("shutdown --within soon --yes", marks=pytest.mark.release),
     ],
 )
 def test_wrong_input_is_no_broken_cluster(run, tmp_path, words):
@@ -94,7 +94,7 @@ def test_wrong_input_is_no_broken_cluster(run, tmp_path, words):
     assert (answer["outcome"], bool(answer["exit_code"]), bool(answer["errors"])) == ("wrong_input", True, True)
 
 
-@pytest.mark.slow
+@pytest.mark.release
 @pytest.mark.parametrize("subcommand", ["diagnose", "certificate-report"])
 def test_a_login_that_fails_everywhere_proves_nothing(run, tmp_path, subcommand):
     hosts = replayed(tmp_path, "echo @done", "healthy")
