@@ -34,7 +34,7 @@ kr_write_patch() {
 
 kr_has_printed() { [ -s "$KR_OUTPUT.exit" ] || { kr_largest "$KR_OUTPUT"; [ "$KR_DONE" != "$1" ]; }; }
 
-# kr_run_kubeadm UNIT ARG…: run kubeadm to its end, and return its exit code. kubeadm flushes no file, so the unit does.
+# kr_run_kubeadm UNIT ARG…: run kubeadm to its end, and return its exit code. The unit then flushes kubeadm's files.
 kr_run_kubeadm() {
   local unit said
   unit=$1
@@ -62,8 +62,8 @@ kr_kubeadm_failed() {
   said=$(grep -aE '^error|\[ERROR ' "$KR_OUTPUT" | head -n 3 | cut -c1-400 | tr '\n\t' '  ')
   said="${said:-$(tail -n 2 "$KR_OUTPUT" | tr '\n' ' ')}(see $KR_OUTPUT)"
   if grep -qa 'ERROR ImagePull' "$KR_OUTPUT"; then
-    kr_refuse no_image \
-      "a new image is missing: run kubeadm config images pull --kubernetes-version $KR_ARG_VERSION, then run again. $said"
+    said="run kubeadm config images pull --kubernetes-version $KR_ARG_VERSION, then run again. $said"
+    kr_refuse no_image "a new image is missing: $said"
   fi
   grep -qa 'Static Pod manifests' "$KR_OUTPUT" || kr_refuse preflight "kubeadm does not go on: $said"
   kr_did "ran kubeadm, which has failed"
