@@ -122,6 +122,7 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
+          - 'These matter to the repairs of this entry point: C(upgrade.finish), C(upgrade.go_back).'
         type: list
         elements: str
       kuberevive_accept:

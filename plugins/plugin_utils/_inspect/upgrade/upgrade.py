@@ -56,6 +56,8 @@ class UpgradeFacts:
     kubeadm: str = ""
     # The seconds since kubeadm was installed.
     kubeadm_age: int = 0
+    # The seconds since the node has booted.
+    boot_age: int = 0
     # The tag of the image of etcd that this kubeadm installs by default.
     kubeadm_etcd: str = ""
     # MAJOR.MINOR of the oldest etcd that can start on the member's database: its cluster or storage version.
@@ -90,12 +92,12 @@ def parse_signs(section: Section) -> UpgradeSigns:
 def parse(values: Mapping[str, str], lines: Iterable[str]) -> UpgradeFacts:
     """Parse the values and the other lines that upgrade.sh prints."""
     rows = [line.split() for line in lines]
-    age = values.get("kubeadm_age", "")
     return UpgradeFacts(
         running=_with_prefix(values, "running."),
         kubelet=values.get("kubelet", ""),
         kubeadm=values.get("kubeadm", "").removeprefix("v"),
-        kubeadm_age=int(age) if age.isdecimal() else 0,
+        kubeadm_age=_seconds(values.get("kubeadm_age", "")),
+        boot_age=_seconds(values.get("boot_age", "")),
         kubeadm_etcd=values.get("kubeadm_etcd", ""),
         etcd_data=max(values.get("etcd_data", "").split(), key=numbers_of, default=""),
         directories=_directories(rows),
@@ -105,6 +107,10 @@ def parse(values: Mapping[str, str], lines: Iterable[str]) -> UpgradeFacts:
         configured=values.get("configured", ""),
         addons=_with_prefix(values, "addon."),
     )
+
+
+def _seconds(text: str) -> int:
+    return int(text) if text.isdecimal() else 0
 
 
 def _with_prefix(values: Mapping[str, str], prefix: str) -> dict[str, str]:

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 
 from ansible.errors import AnsibleError
 
-from ..._diagnose.upgrade.signs import has_signs
-from ..._inspect.upgrade.upgrade import UpgradeFacts, parse
-from ..._repair.clients.api_access import asking_args
-from .read import Known, NodeRead, Reader
-from .sections import MOST_NODES
+from ...._diagnose.upgrade.signs import has_signs
+from ...._inspect.upgrade.upgrade import UpgradeFacts, parse
+from ...._repair.clients.api_access import asking_args
+from ..read import Known, NodeRead, Reader
+from ..sections import MOST_NODES
 
 __all__: list[str] = []
 
@@ -30,12 +30,11 @@ def _due(known: Known) -> Iterator[tuple[str, None]]:
 
 def _read(work: Reader, known: Known, host: str, question: None) -> UpgradeFacts:
     node = known.observed.node(host)
-    data_dir = node.etcd.data_dir if node.etcd is not None and not node.etcd.data_unreadable else ""
     args = {
         **asking_args(node),
         "is_master": node.is_master,
         "asks_api": node.apiserver is not None and node.apiserver.listening,
-        "etcd_database": data_dir and f"{data_dir}/member/snap/db",
+        "data_dir": node.etcd.data_dir if node.etcd is not None else "",
     }
     try:
         answer = work.pipe("upgrade.sh", args, _LIMIT, at=host)
