@@ -30,7 +30,7 @@ argument_specs:
             C(kubelet.cgroup_outdated), C(kubelet.checkpoint_broken), C(kubelet.copy_secret_file), C(kubelet.manifest_generated),
             C(kubelet.manifest_missing), C(kubelet.upgrade_undo), C(node.end_maintenance), C(node.register), C(node.restart_kubelet),
             C(repair.apply=bridge_address), C(repair.apply=host_name), C(repair.apply=hosts_entry), C(runtime.layer_damaged),
-            C(upgrade.finish), C(upgrade.go_back), C(volume.wrong_disk=HOST:VOLUME).'
+            C(upgrade.finish), C(upgrade.go_back), C(upgrade.put_back), C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
