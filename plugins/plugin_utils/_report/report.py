@@ -324,7 +324,10 @@ def _verdict(diagnosis: Diagnosis, cluster: Cluster) -> str:
     if not diagnosis.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
-        return f"healthy ({seen}{unknown}{_untested(cluster)})."
+        workloads = census(diagnosis, cluster)
+        is_idle = workloads is not None and workloads.down and not diagnosis.accepted
+        state = "the cluster works, but not every workload" if is_idle else "healthy"
+        return f"{state} ({seen}{unknown}{_untested(cluster)})."
     if vital and not critical:
         return f"{warnings}, and {_NOT_PROVEN}: {vital} ({seen})."
     return f"{critical} critical, {warnings} ({seen}{unknown})."

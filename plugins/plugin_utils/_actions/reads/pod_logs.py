@@ -1,4 +1,4 @@
-"""Read the last lines of the pods that a critical finding is about, and of failed Jobs that may be its victims."""
+"""Read the last lines of the pods that a critical finding is about, and of workloads and Jobs with a warning."""
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from .sections import ask_sections
 __all__ = ["public_names", "started_pods", "unread_pods", "with_logs"]
 
 _MOST_NAMES = 2000
+_QUOTING = ("workload.down", "workload.job_failed")  # these quote a line even as warnings
 
 
 def public_names(cluster: Cluster) -> str:
@@ -47,8 +48,7 @@ def unread_pods(cluster: Cluster, findings: Collection[Finding]) -> list[Pod]:
     facts = cluster.applications or Applications()
     critical = [finding for finding in findings if finding.severity == "critical"]
     named = {name for finding in critical for name in (finding.object, *finding.explains)}
-    if any(workload.object in named and not workload.runs for workload in facts.workloads):
-        named |= {finding.object for finding in findings if finding.code == "workload.job_failed"}
+    named |= {finding.object for finding in findings if finding.code in _QUOTING}
     named |= {pod.name for workload in facts.workloads if workload.object in named for pod in workload.pods}
     named |= {pod.name for job in facts.jobs if job.object in named for pod in job.pods}
     rejected = set(cluster.stored_tokens.rejected)

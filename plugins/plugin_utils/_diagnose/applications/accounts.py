@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from ..._inspect.applications.applications import Applications, Pod, Workload
+from ..._inspect.applications.applications import Applications, NodeRuns, Pod, Workload
 from ..._inspect.applications.tables import BUILT_IN
-from ...model import Cluster, Node, once
+from ...model import Cluster, Node, Severity, once
 from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
@@ -25,6 +25,8 @@ __all__ = ["Account", "account_of", "accounts", "holding_finalizers", "nothing_f
 
 _CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted pod, and unmounts its volumes
 _STARTING = 300  # seconds for which a new pod without an error is on its way
+_QUIET_START = 60  # seconds for which a workload whose pod starts without an error gets no warning
+_AT_ONCE = 10  # seconds by which two records of the same moment may differ
 _CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 
 
@@ -53,10 +55,17 @@ class Account:
     # Which peer the pod of a StatefulSet lacks, as a clause, and whether that is taken for the cause.
     lacks_peer: str = ""
     is_deadlocked: bool = False
+    # How grave it is that no pod is ready, whatever the cause. None if one is, or if the pod only comes or goes.
+    standstill: Severity | None = None
+
+    @property
+    def severity(self) -> Severity | None:
+        """Return the severity of the workload's finding if it is not required, or None if it gets none."""
+        return "critical" if self.is_finding else self.standstill
 
     @property
     def is_finding(self) -> bool:
-        """Tell whether the failure is a finding even if the workload is not required."""
+        """Tell whether an outage, a node or the order of its pods makes the failure a critical finding."""
         return bool(self.outage or self.faulty_node or self.suspect or self.is_deadlocked)
 
     @property
@@ -104,7 +113,8 @@ def _by_pod(cluster: Cluster) -> dict[str, Account]:
 
 def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Account:
     if not workload.is_examined:
-        return Account(workload, doubt=_doubt("its pods were not read", cluster))
+        doubt = _doubt("its pods were not read", cluster)
+        return Account(workload, doubt=doubt, standstill=None if workload.ready else "warning")
     if not workload.pods:
         return _without_pod(workload, facts, cluster)
     return min((_of_pod(pod, workload, facts, cluster) for pod in workload.pods), key=_rank)
@@ -113,7 +123,8 @@ def _account(workload: Workload, facts: Applications, cluster: Cluster) -> Accou
 def _rank(account: Account) -> tuple[int, ...]:
     """Put the pod first that says most against the cluster, and a primary that fails before a replica that lacks it."""
     lacks_server = bool(search(account.error.text, "application_lacks_server", "database_only_echoes"))
-    signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, account.error.text)
+    is_critical = account.severity == "critical"
+    signs = (account.faulty_node, account.outage, account.is_finding, account.doubt, is_critical, account.error.text)
     return (*(not sign for sign in signs), lacks_server, bool(account.own_fault), account.since)
 
 
@@ -186,10 +197,48 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     """Add the outage that is not ruled out, or else the proof that the failure is not the cluster's fault."""
     if account.outage or account.doubt:
         return account
+    account = replace(account, standstill=_standstill(account, failure, cluster))
     suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
     if suspect and not _needs_no_proof(account, failure, cluster):
         return replace(account, suspect=suspect)
     return account if suspect or account.is_finding else replace(account, own_fault=own_fault_proof(failure, cluster))
+
+
+def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severity | None:
+    """Judge a workload without a ready pod. That is critical, unless it is new, on its way, or no server."""
+    workload, pod, now = account.workload, account.pod, cluster.now.timestamp()
+    if workload.ready:
+        return None
+    if pod is not None and (_has_ended_by_itself(pod) or pod.deleted > now - _CLEAN_UP):
+        return None
+    began = pod.created if pod else failure.since or workload.created
+    if began > now - _QUIET_START and not account.error.text and not failure.has_worked:
+        return None
+    if failure.comes_with_template or _was_never_available(workload):
+        return "warning"
+    if pod is None:
+        return "critical"
+    is_leftover = workload.kind == "Pod" and pod.phase in ("Failed", "Succeeded")
+    has_failed = failure.has_worked or account.error.is_logged or not _needs_no_proof(account, failure, cluster)
+    is_task = pod.restart_policy != "Always" and workload.kind == "Pod"
+    return "critical" if has_failed and not is_leftover and not is_task else "warning"
+
+
+def _was_never_available(workload: Workload) -> bool:
+    """Tell whether a Deployment has lacked pods since it was created. One with several may have had some of them."""
+    is_single = workload.kind == "Deployment" and workload.wanted == 1
+    return is_single and 0 < workload.unavailable_since <= workload.created + _AT_ONCE
+
+
+def _has_worked(pod: Pod, began: Onset, runs: NodeRuns | None) -> bool:
+    """Tell whether a container that fails now was started well before the pod's failure began."""
+    for container in pod.containers:
+        if container.is_ready or container.is_init:
+            continue
+        recorded_starts = runs.starts.get(f"{pod.uid}/{container.name}", ()) if runs else ()
+        if any(0 < start < began.since - _AT_ONCE for start in (*recorded_starts, container.running_since)):
+            return True
+    return False
 
 
 def _needs_no_proof(account: Account, failure: Failure, cluster: Cluster) -> bool:
@@ -228,6 +277,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     failure = _failure(pod, since, workload, facts)
+    if not _has_ended_by_itself(pod):
+        failure = replace(failure, has_worked=_has_worked(pod, began, runs))
     outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, failure, error, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)

@@ -1,4 +1,4 @@
-"""Checks of the applications: those that an outage or a node has taken down, and those that the operator requires."""
+"""Checks of the applications: those that are down, and those that the operator requires."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
 
 @check(
     "workload.down",
-    headline="an application has not come back since an outage",
+    headline="an application lacks ready pods",
     on="masters",
     layer="controllers",
     needs=(),
@@ -65,8 +65,9 @@ _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
     ),
 )
 def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """A [workload](applications.md) lacks a ready pod, and nothing proves that an outage is not the cause. Or the first
-    pod of a StatefulSet runs without the peer that is only created after it.
+    """A [workload](applications.md) has no ready pod, or lacks one while nothing proves that an outage is not the
+    cause. Or the first pod of a StatefulSet runs without the peer that is only created after it. A warning if the
+    workload is still starting, or has never worked with its template.
 
     Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
 
@@ -76,7 +77,7 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     Repair: repair its cause; otherwise reported with the error.
 
     `workload.needed_down`: A workload with a finding [waits for](applications.md#causes-and-victims) this one, which
-    would be no finding by itself. As severe as the finding that it explains.
+    would be no critical finding by itself. As severe as the finding that it explains.
 
     Repair: repair its cause; otherwise reported with its last error.
     """
@@ -88,10 +89,13 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
         yield CouldNotTell(f"the workloads could not be read: {facts.unread}", vital=_UNKNOWN)
         return
     judged = [account for account in accounts(cluster).values() if _is_judged_here(account, cluster)]
-    down = [account for account in judged if account.is_finding]
+    down = [account for account in judged if account.severity == "critical"]
     yield from (_found(account, cluster) for account in down)
-    for server in _only_needed(down, cluster):
+    needed = _only_needed(down, cluster)
+    for server in needed:
         yield replace(_found(server, cluster), severity="warning", code="workload.needed_down")
+    idle = [account for account in judged if account.severity == "warning" and account not in needed]
+    yield from (replace(_found(account, cluster), severity="warning") for account in idle)
     wanted = {workload.object for workload in facts.workloads if workload.wanted}
     without_pod = {account.workload.name for account in down if not account.workload.pods}  # a VM and its instance
     for name, ran in recorded(cluster).items():
@@ -104,12 +108,12 @@ def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     elif facts.unknown and has_had_outage(cluster, DAY):
         why = next(iter(facts.unknown.values()))
         yield CouldNotTell(f"{briefly(list(facts.unknown))} may be down since an outage: {why}", vital=_UNKNOWN)
-    elif not down:
+    elif not down and not idle:
         yield Ok()
 
 
 def _only_needed(down: Sequence[Account], cluster: Cluster) -> list[Account]:
-    """Return the workloads without a finding that one with a finding waits for, or that serve a failing URL."""
+    """Return the workloads without a critical finding that one with such a finding waits for, or a URL needs."""
     required = (account for account in accounts(cluster).values() if _is_required(account.workload, cluster))
     reported = [*down, *(account for account in required if not _rolls_out(account, cluster))]
     serving = [server for url, error in cluster.urls.items() if error for server in behind_url(url, cluster)]

@@ -69,7 +69,9 @@ class Unready:
             return f"not the cluster's fault: {self.proof}"
         if self.fault == "cluster":
             return "its node's fault"
-        return f"it began with {self.outage}" if self.outage else "nothing shows whose fault it is"
+        if self.outage:
+            return f"it began with {self.outage}"
+        return "no cause is known but its error" if self.error else "nothing shows whose fault it is"
 
 
 @dataclass(frozen=True)
@@ -129,7 +131,9 @@ def _unready(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     fault = _fault(account, findings, cluster)
     counts = (workload.kind, workload.name, workload.ready, workload.wanted)
     told = (time_of(account.since), fault, cause.id if cause else "", account.error.text)
-    reason = state_of(account, cluster) + (f" ({account.lacks_peer})" if account.lacks_peer else "")
+    reason = state_of(account, cluster, with_peers=True)
+    if account.lacks_peer:
+        reason += f" ({account.lacks_peer})"
     return Unready(
         *counts,
         reason,

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 
 from ...model import Cluster, Diagnosis, Finding
 from .accounts import Account, accounts
+from .outage_blame import HOUR
 
 __all__ = ["down_before", "failures"]
 
@@ -32,11 +33,17 @@ def down_before(diagnosis: Diagnosis, cluster: Cluster, before: Mapping[str, int
     findings = tuple(finding for finding in diagnosis.critical if _is_of_application(finding, cluster))
     if before is None:
         return findings
-    without_proof = (name for name, account in accounts(cluster).items() if not account.own_fault)
+    without_proof = (name for name, account in accounts(cluster).items() if not _is_older(account, cluster))
     failing = failures(diagnosis, cluster)
     if any(name in failing and name not in before for name in without_proof):  # even if that is no finding
         return ()
     return tuple(finding for finding in findings if _is_no_worse(finding, cluster, before))
+
+
+def _is_older(account: Account, cluster: Cluster) -> bool:
+    """Tell whether the failure itself shows that this run is not behind it."""
+    is_old = account.is_unrelated and 0 < account.since < cluster.now.timestamp() - HOUR
+    return is_old or bool(account.own_fault)
 
 
 def _is_of_application(finding: Finding, cluster: Cluster) -> bool:
@@ -50,12 +57,15 @@ def _is_of_application(finding: Finding, cluster: Cluster) -> bool:
 def _has_failed(account: Account, cluster: Cluster) -> bool:
     """Tell whether the workload fails. A pod that is only starting might have come up without the run."""
     is_overdue = 0 < account.since < cluster.now.timestamp() - _STARTING
-    return bool(account.error.text or account.error.ending or account.is_deadlocked or is_overdue)
+    has_error = bool(account.error.text or account.error.ending)
+    return has_error or account.is_deadlocked or is_overdue or account.standstill == "critical"
 
 
 def _is_no_worse(finding: Finding, cluster: Cluster, before: Mapping[str, int]) -> bool:
     if finding.code == _URL:  # its object only names the host, which several URLs may share
         return all(url in before for url, error in cluster.urls.items() if error)
     account = accounts(cluster).get(finding.object)
+    if finding.code == "workload.down" and account is not None and _is_older(account, cluster):
+        return True  # even if the workloads could not be read at the start
     ready = account.workload.ready if account else 0
     return finding.object in before and ready >= before[finding.object]

@@ -90,7 +90,10 @@ def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
         return certain
     if cause := _of_servers(account.workload.object, findings, cluster):
         return cause
-    return None if account.is_unrelated else next(_likely(account, others, cluster), None)
+    is_unexplained_stop = account.standstill == "critical" and not account.own_fault
+    if account.is_unrelated and not is_unexplained_stop:
+        return None
+    return next(_likely(account, others, cluster), None)
 
 
 def _of_servers(name: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:

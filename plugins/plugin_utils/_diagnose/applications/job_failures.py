@@ -10,6 +10,7 @@ from ..common.advice import Advice
 from ..common.failure_rules import search
 from ..common.sizes import age
 from .accounts import Account
+from .data_paths import data_paths
 from .last_error import LastError, last_error
 from .outage_blame import HOUR
 from .outages import Outage, outages
@@ -17,7 +18,16 @@ from .recorded import dated_outages
 from .silence import silent_nodes
 from .wording import time_of
 
-__all__ = ["RUN_AGAIN", "advice_values", "evidence_of", "failure_of", "job_accounts", "next_run_by", "outage_behind"]
+__all__ = [
+    "RUN_AGAIN",
+    "advice_values",
+    "evidence_of",
+    "failure_of",
+    "job_accounts",
+    "keeps_failing",
+    "next_run_by",
+    "outage_behind",
+]
 
 RUN_AGAIN = Advice("find out how far it has come, and let it run again", "kubectl -n {space} describe {job}")
 _LOST = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
@@ -120,6 +130,15 @@ def _has_hit_cron_job(outage: Outage, job: Job) -> bool:
     return not job.pause or worked + job.pause + STARTING >= outage.began
 
 
+def keeps_failing(job: Job, cluster: Cluster) -> bool:
+    """Tell whether a CronJob's run has failed, unless a single run of a frequent one has only missed its server."""
+    if job.kind != "CronJob" or not job.started:
+        return False
+    is_single = job.pause <= _FREQUENT and job.started < job.succeeded + 2 * job.pause - _RUN // 2
+    lacks_server = search(_error(job, cluster).text, "connection_fails", "application_lacks_server")
+    return not (is_single and lacks_server and job.failed > cluster.now.timestamp() - job.pause - _RUN)
+
+
 def evidence_of(job: Job, cluster: Cluster) -> Iterator[str]:
     """Yield what is known about the last runs, each as a clause."""
     if job.failed:
@@ -128,6 +147,8 @@ def evidence_of(job: Job, cluster: Cluster) -> Iterator[str]:
         yield f"{title} has failed{why} at {age(time_of(job.failed), cluster.now)}"
     if (error := _error(job, cluster)).ending not in ("", error.text):
         yield error.ending
+    if error.ending:
+        yield from (path.line for path in data_paths(_newest_pod(job), cluster))
     if job.kind == "CronJob":
         last = age(time_of(job.succeeded), cluster.now) if job.succeeded else ""
         yield f"its last success was at {last}" if last else "no success is known"

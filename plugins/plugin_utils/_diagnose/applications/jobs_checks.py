@@ -1,4 +1,4 @@
-"""The check of the Jobs and CronJobs that an outage has hit."""
+"""The check of the CronJobs that fail, and of the Jobs that an outage has hit."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ...model import Cluster, Node
 from ..common.checklist import CouldNotTell, Found, NotApplicable, Ok, Verdict, check
 from ..views.leases import lease_reporter
-from .job_failures import RUN_AGAIN, advice_values, evidence_of, failure_of, outage_behind
+from .job_failures import RUN_AGAIN, advice_values, evidence_of, failure_of, keeps_failing, outage_behind
 from .required import required_jobs
 from .silence import why_stale
 from .waiting import signs
@@ -17,7 +17,7 @@ __all__: list[str] = []
 
 @check(
     "workload.job_failed",
-    headline="a Job or CronJob has not succeeded since an outage",
+    headline="a Job or CronJob has not succeeded",
     on="masters",
     layer="controllers",
     needs=(),
@@ -28,10 +28,11 @@ __all__: list[str] = []
     why_manual="only you know whether its work is safe to do twice",
 )
 def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
-    """An outage has hit a [Job](applications.md#jobs-and-cronjobs) that has then failed for good. Or a CronJob has
-    worked until an outage, and has not succeeded since.
+    """An outage has hit a [Job](applications.md#jobs-and-cronjobs) that has then failed for good. Or the last run
+    of a CronJob has failed, or none was started since an outage.
 
-    Repair: reported only. A recovery waits for the next run of a CronJob that runs every five minutes or more often.
+    Repair: reported only. After an outage, a recovery waits for the next run of a CronJob that runs every five minutes
+    or more often.
     """
     facts = cluster.applications
     if facts is None or facts.unread or cluster.asks_next_boot or why_stale(cluster):
@@ -44,9 +45,12 @@ def _failed(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     found: list[Verdict] = []
     for job in facts.jobs:
         failure, outage = failure_of(job, cluster), outage_behind(job, cluster)
-        if not failure or not outage or job.object in required:
+        if not failure or job.object in required or not (outage or keeps_failing(job, cluster)):
             continue
-        what = f"ran during {outage}, and has failed" if job.kind == "Job" else f"has not succeeded since {outage}"
+        if job.kind == "Job":
+            what = f"ran during {outage}, and has failed"
+        else:
+            what = f"has not succeeded since {outage}" if outage else "fails"
         found.append(
             Found(
                 "warning",

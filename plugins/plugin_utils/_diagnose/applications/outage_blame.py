@@ -32,6 +32,8 @@ class Failure:
     changed: int = 0
     # When the oldest claim of the pod was created.
     data_since: int = 0
+    # The failing pod has worked before this failure.
+    has_worked: bool = False
 
     @property
     def is_updated(self) -> bool:
@@ -41,6 +43,8 @@ class Failure:
     @property
     def comes_with_template(self) -> bool:
         """Tell whether the template has failed from its first pod on."""
+        if self.has_worked:
+            return False
         written = self.changed if self.is_updated else self.created
         is_first_pod = self.pod_created <= written + (_ROLLOUT if self.is_updated else _AT_ONCE)
         return bool(written) and is_first_pod and written - _AT_ONCE <= self.since <= written + _ROLLOUT

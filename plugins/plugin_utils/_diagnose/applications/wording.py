@@ -6,6 +6,7 @@ from datetime import datetime, timezone
 
 from ..._inspect.applications.applications import Workload
 from ...model import Cluster
+from ..common.enumerations import briefly
 from ..common.sizes import age
 from .accounts import Account
 from .silence import silent_nodes
@@ -35,8 +36,11 @@ def since_when(account: Account, cluster: Cluster) -> str:
     return f"since {age(time_of(account.since), cluster.now)}" if account.since else ""
 
 
-def state_of(account: Account, cluster: Cluster) -> str:
-    """Return the state of the workload's pod and its place, mostly in the words of kubectl."""
+def state_of(account: Account, cluster: Cluster, *, with_peers: bool = False) -> str:
+    """Return the state of the workload's pod and its place, mostly in the words of kubectl.
+
+    with_peers: also name the nodes of its other pods that are in this state.
+    """
     workload, pod = account.workload, account.pod
     if workload.has_stopped:
         return "it is stopped, and nothing starts it"
@@ -50,4 +54,8 @@ def state_of(account: Account, cluster: Cluster) -> str:
         return f"no kubelet reports on {pod.node}"
     if any(container.is_on_probation for container in pod.containers):
         return f"has just started again after crashes on {pod.node}"
-    return f"{'runs, but is not ready' if pod.status == 'Running' else pod.status} on {pod.node}"
+    nodes = {pod.node}
+    if with_peers:
+        alike = (peer.node for peer in workload.pods if peer.node and peer.status == pod.status)
+        nodes.update(node for node in alike if node not in silent_nodes(cluster))
+    return f"{'runs, but is not ready' if pod.status == 'Running' else pod.status} on {briefly(sorted(nodes))}"

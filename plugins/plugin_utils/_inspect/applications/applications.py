@@ -323,7 +323,7 @@ class Applications:
     # When the API servers failed, if this run has seen that and could date it, and since when it has seen one work.
     api_away: tuple[int, int] = (0, 0)
     services: tuple[Service, ...] = field(default=(), metadata=OPTIONAL)
-    # The Jobs and CronJobs that may have suffered from an outage, and the required ones. Or why they are unknown.
+    # The CronJobs that fail, the Jobs that an outage may have hit, and the required ones. Or why they are unknown.
     jobs: tuple[Job, ...] = field(default=(), metadata=OPTIONAL)
     jobs_unread: str = field(default="", metadata=OPTIONAL)
     # The object of a controller without a pod -> why it is unknown whether that controller works.

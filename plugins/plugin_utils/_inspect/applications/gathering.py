@@ -137,7 +137,7 @@ def _identified(api: Api, built_in: Sequence[Row], doubted: set[str], query: Que
 
 def _with_volumes(api: Api, found: Applications) -> Applications:
     """Add the claims of the pods, their volumes, and the attachments of those."""
-    names = [name for workload in found.workloads for pod in workload.pods for name in pod.claims]
+    names = [name for pod in found.pods for name in pod.claims]
     names += [name for workload in found.workloads for name in workload.held_back_claims]
     paths = {name: f"/api/v1/namespaces/{name.replace('/', '/persistentvolumeclaims/')}" for name in names}
     wholes = api.wholes(paths.values())

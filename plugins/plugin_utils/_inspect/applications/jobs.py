@@ -1,4 +1,4 @@
-"""Read the Jobs that have failed and the CronJobs whose last run has not succeeded, if an outage may be behind that."""
+"""Read the CronJobs whose last run has not succeeded, and the failed Jobs that an outage may have hit."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def _completions(cells: Sequence[object]) -> tuple[int, int]:
 
 
 def jobs_of(api: Api, paths: Sequence[str], query: Query) -> tuple[tuple[Job, ...], str]:
-    """Return the Jobs and CronJobs that an outage may have hit, and the required ones; or why they are unread."""
+    """Return the Jobs and CronJobs that may be a finding, and the required ones; or why they are unread."""
     lists = api.state_lists(paths)
     if why := why_unread(lists[path] for path in paths):
         return (), why
@@ -81,7 +81,7 @@ def jobs_of(api: Api, paths: Sequence[str], query: Query) -> tuple[tuple[Job, ..
     )
     found += [_cron_job(one, by_cron_job.get(one.full_name, ()), successes, query) for one in cron_jobs]
     required = [job for job in found if {job.object, job.name} & set(query.required)]
-    suspects = [job for job in found if job not in required and _may_have_suffered(job, query)]
+    suspects = [job for job in found if job not in required and _is_suspect(job, query)]
     suspects.sort(key=lambda job: (job.kind == "Job", job.started))
     return tuple(_with_pods(api, [*required, *suspects[:EXAMINED]])), ""
 
@@ -135,13 +135,13 @@ def _cron_job(state: State, runs: Sequence[Job], successes: Mapping[str, int], q
     return job
 
 
-def _may_have_suffered(job: Job, query: Query) -> bool:
-    """Tell whether an outage may have killed the Job, or may lie between the CronJob's last success and now."""
+def _is_suspect(job: Job, query: Query) -> bool:
+    """Tell whether an outage may have killed the Job, or whether the CronJob fails, or is overdue since an outage."""
     earliest, latest = query.outages_between
     if job.kind == "Job":
         return job.failed > earliest and job.started < latest
-    is_failing = bool(job.started) or job.is_overdue(query.now)
-    return is_failing and not job.is_suspended and (job.succeeded or job.created) < latest
+    is_overdue = job.is_overdue(query.now) and (job.succeeded or job.created) < latest
+    return not job.is_suspended and (bool(job.started) or is_overdue)
 
 
 def _with_pods(api: Api, jobs: Sequence[Job]) -> Iterator[Job]:

@@ -25,6 +25,8 @@ __all__ = ["Headline", "Opening", "opening"]
 
 _MOST = 8  # problems
 _NAMED = 3  # workloads in one sentence
+# No cluster is called healthy beside a workload that is down, even if that one only starts.
+_HEALTHY, _WORKS = " is healthy.", " itself works."
 _UNSEEN = ("host.unreachable", "host.distribution")
 _NO_API = ("apiserver.down", "apiserver.not_ready")
 _OF_NEW_PODS = ("start_pod", "pod_address", "volumes")
@@ -87,7 +89,7 @@ def opening(
     state = _state(now[0]) + preview if preview or done is None else _after_run(diagnosis, done)
     workloads = census(*now)
     if workloads is not None and workloads.down:  # first, so that no line break can part it from the first line
-        state = f"{workloads.down} {state}"
+        state = f"{workloads.down} {state.replace(_HEALTHY, _WORKS)}"
     return Opening(state, problems, " ".join(_applications(*now, names)))
 
 
@@ -176,6 +178,8 @@ def _harm(diagnosis: Diagnosis, cluster: Cluster) -> Iterator[str]:
         yield f"some pods cannot {_joined(lost, 'or')}"
     if "node_port" in failing:
         yield "a NodePort does not answer on every node"
+    if jobs := [finding.about for finding in diagnosis.findings if finding.object.startswith(("job/", "cronjob/"))]:
+        yield f"the last run of {_some(jobs)} has not succeeded"
 
 
 def _workloads(workloads: Census | None) -> Iterator[str]:
