@@ -288,6 +288,8 @@ class Site:
             picked = ("namespace", "uid", "generateName", "labels", "creationTimestamp")
             short = {key: about[key] for key in picked if key in about}
             short |= {"controller": about["ownerReferences"][0]} if "ownerReferences" in about else {}
+            if policy := (row["object"] or {}).get("spec", {}).get("externalTrafficPolicy"):
+                short["externalTrafficPolicy"] = policy
             rows.append({"cells": row["cells"], **short, **({"type": "Completed"} if "conditions" in row else {})})
         return Listed(200, tuple(map(json.dumps, rows)))
 

@@ -132,6 +132,8 @@
   codes: [node.pod_address_shared]
 - reason: It has no repair. An outage of tests/scenarios/reported_by_symptom.py shows it on a lab.
   codes: [workload.deletion_held]
+- reason: It has no repair, and needs a load balancer, which only the layout site has.
+  codes: [workload.load_balancer_down]
 - reason: No scenario has been played yet. Unit tests judge the comparison and plan the restart, which other scenarios make.
   codes:
     - apiserver.cache_outdated

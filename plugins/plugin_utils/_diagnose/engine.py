@@ -54,7 +54,7 @@ _ORDER = """
     experiments.experiments
     runtime.layers pods.failed_pods volumes.stuck_volumes pki.stored_tokens holders.holders
     scheduling.scheduling host.kernel host.trial paths.paths runtime.churn boot.boot cold.cold cold.lasting
-    applications.applications applications.jobs applications.deletions
+    applications.applications applications.jobs applications.deletions network.service_addresses
     settings.settings comparisons.stale etcd.retained progress.slowness
 """
 _MODULES = [f"{__package__}.{name}_checks" for name in _ORDER.split()]

@@ -64,6 +64,7 @@ SKIPPED = "Skipped, because another repair of their node did not succeed:"
 # The state after a good renewal, if nothing is critical but applications that were down before.
 WORKLOAD_DOWN = "workload_down"
 _NOT_PROVEN = "not proven healthy"
+_OF_OBJECTS = (*OF_WORKLOADS, "workload.load_balancer_down")  # codes that are named with their object
 _NAMED = 5  # the most items to name in one sentence
 
 
@@ -271,7 +272,7 @@ def _root_causes(diagnosis: Diagnosis) -> str:
     hosts: dict[str, list[str]] = {}
     for root, consequences in with_consequences(diagnosis.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
-            hosts.setdefault(root.code, []).append(root.place if root.code in OF_WORKLOADS else root.host)
+            hosts.setdefault(root.code, []).append(root.place if root.code in _OF_OBJECTS else root.host)
     return _first_few([f"{code} on {_first_few(on, ', ')}" for code, on in hosts.items()])
 
 

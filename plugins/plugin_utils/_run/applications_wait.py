@@ -53,7 +53,7 @@ class ApplicationsWait:
                 continue
             until = worth_waiting_until(account, cluster, changed, self.began if is_recent else 0)
             if self._fails_by_itself(account) and name not in needed:
-                until = min(until, max(self.began, changed) + _BRIEF)
+                until = 0 if account.own_fault else min(until, max(self.began, changed) + _BRIEF)
             due = next_try(account.pod, cluster) if account.pod else 0
             if now < until and due < min(deadline, until):
                 state = "is in back-off" if due else f"is not ready ({state_of(account, cluster)})"
@@ -64,6 +64,9 @@ class ApplicationsWait:
             is_of_concern = job.object in critical or outage_behind(job, cluster)
             if job.object in named and is_of_concern and now < next_run_by(job, cluster, changed):
                 return f"{job.kind} {job.name} has not succeeded yet"
+        silent = next((found.about for found in diagnosis.critical if found.code == "workload.load_balancer_down"), "")
+        if silent and now < max(changed, self.began if is_recent else 0) + _ROUTED:
+            return f"the Service {silent} cannot be reached yet"
         failing = next((url for url, error in cluster.urls.items() if error), "")
         return f"{failing} does not answer" if failing and now < changed + _ROUTED else ""
 

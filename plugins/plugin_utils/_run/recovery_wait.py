@@ -52,7 +52,7 @@ __all__ = [
 
 # Critical findings that are no reason to stop waiting: the others may recover without that node, and pods start after a
 # repair.
-NO_OBSTACLE = ("host.unreachable", "addon.not_ready", *OF_WORKLOADS)
+NO_OBSTACLE = ("host.unreachable", "addon.not_ready", "workload.load_balancer_down", *OF_WORKLOADS)
 _WATCHED = 10  # nodes besides the control plane
 # The findings of a component or a node that is down, with the programs that have to come up.
 _PROGRAMS = {

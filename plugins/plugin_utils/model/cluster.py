@@ -10,6 +10,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from .._inspect.addons.addon_facts import AddonFacts
 from .._inspect.apiserver.apiserver import ApiserverFacts
+from .._inspect.apiserver.webhook_servers import ServerFault
 from .._inspect.applications.applications import Applications
 from .._inspect.applications.containers import NodeContainers
 from .._inspect.backup import Backup
@@ -129,6 +130,8 @@ class Node:
     containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
     # The versions of its programs, and kubeadm's directories; only read if there are signs of an upgrade.
     upgrade: UpgradeFacts | None = field(default=None, metadata=OPTIONAL)
+    # CONFIGURATION/WEBHOOK -> why this master cannot call it; only tried for webhooks that fail closed.
+    webhook_faults: dict[str, ServerFault] | None = field(default=None, metadata=OPTIONAL)
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

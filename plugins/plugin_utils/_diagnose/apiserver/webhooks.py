@@ -2,26 +2,35 @@
 
 from __future__ import annotations
 
+from ..._inspect.apiserver.webhook_servers import ServerFault, server_of
 from ..._inspect.apiserver.webhooks import Webhook
+from ..._inspect.text.flags import flag_value
 from ...model import Cluster, Finding, once
 from ..common.failure_rules import cleaned
 from ..common.object_edits import ObjectEdit
 from ..logs.errors import webhook_in
 from ..logs.logged_errors import logged_errors
 from ..views.rbac import reporting_master
+from ..workloads.answers import answers_of, failed_requests
 
 __all__ = [
     "every_hook",
     "failed_calls",
+    "fault_of",
     "hooks",
+    "is_connection_telling",
+    "key_of",
     "orphan_edits",
     "ready_again",
     "stopped_canaries",
     "unanswered",
     "why_unknown",
+    "worth_trying",
 ]
 
+_OTHER_WAYS = ("egress-selector-config-file", "enable-aggregator-routing")  # flags of kube-apiserver
 _WARMING = 15  # seconds in which kube-proxy follows a change of the endpoints
+_STEADY = 60  # seconds after a change of its endpoints from which on a Service has to accept connections
 _WHAT = {
     "webhooks": "admission webhooks",
     "services": "the services of admission webhooks",
@@ -52,11 +61,43 @@ def why_unknown(cluster: Cluster, *more: str) -> str:
 
 def unanswered(cluster: Cluster) -> tuple[Webhook, ...]:
     """Return the webhooks that reject everything: without a ready pod or a valid CA bundle, or whose calls fail."""
-    return tuple(
-        each
-        for each in hooks(cluster)
-        if each.closed and (each.ready is False or _has_expired_ca(each, cluster) or each.name in failed_calls(cluster))
-    )
+    return tuple(hook for hook in hooks(cluster) if hook.closed and _cannot_be_called(hook, cluster))
+
+
+def _cannot_be_called(webhook: Webhook, cluster: Cluster) -> bool:
+    has_failed = webhook.name in failed_calls(cluster) or fault_of(webhook, cluster) is not None
+    return webhook.ready is False or _has_expired_ca(webhook, cluster) or has_failed
+
+
+def worth_trying(cluster: Cluster) -> tuple[Webhook, ...]:
+    """Return the webhooks that fail closed, and whose Service has a ready pod and a cluster IP."""
+    return tuple(hook for hook in hooks(cluster) if hook.closed and hook.ready and hook.resources and server_of(hook))
+
+
+def key_of(webhook: Webhook) -> str:
+    """Return the webhook's key in Node.webhook_faults. Its name is only unique within its configuration."""
+    return f"{webhook.configuration}/{webhook.name}"
+
+
+def fault_of(webhook: Webhook, cluster: Cluster) -> ServerFault | None:
+    """Return what a connection to the webhook's server has shown to be wrong, or None."""
+    master = reporting_master(cluster)
+    return (master.webhook_faults or {}).get(key_of(webhook)) if master is not None else None
+
+
+def is_connection_telling(webhook: Webhook, cluster: Cluster) -> bool:
+    """Tell whether a failed connection from the master to the webhook's cluster IP says anything about the webhook.
+
+    It does not if the API server takes another way, if Services fail anyway, or if the pods have just changed.
+    """
+    master = reporting_master(cluster)
+    flags = master.apiserver.flags if master is not None and master.apiserver is not None else ()
+    if any(flag_value(flags, name) not in ("", "false") for name in _OTHER_WAYS):
+        return False
+    proofs = (answers.proof for host in cluster.asked for answers in answers_of(cluster, host))
+    services_work = any(proof.health_test == "service" and proof.state == "works" for proof in proofs)
+    is_steady = webhook.since is None or (cluster.now - webhook.since).total_seconds() > _STEADY
+    return services_work and is_steady and not failed_requests(cluster)
 
 
 def stopped_canaries(cluster: Cluster) -> dict[str, str]:

@@ -10,7 +10,7 @@ from ..common.advice import START_WEBHOOK, Advice
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.sizes import age
 from ..views.rbac import SHOWN, reporting_master, short_list
-from .webhooks import every_hook, failed_calls, hooks, ready_again, stopped_canaries, unanswered, why_unknown
+from .webhooks import every_hook, failed_calls, fault_of, hooks, ready_again, stopped_canaries, unanswered, why_unknown
 
 __all__: list[str] = []
 
@@ -42,11 +42,22 @@ _IGNORE = {
     explained_by=("node.not_ready@any", "node.none_schedulable@any", "addon.not_ready@any"),
     breaks=("start_pod",),
     runbooks=("failed-calling-webhook",),
-    advice=START_WEBHOOK,
+    advice=(
+        Advice(
+            "renew the webhook's certificate, or put its CA into the caBundle; many operators do so at their start",
+            "kubectl get -o yaml {untrusting}",
+        ),
+        Advice(
+            "compare the port of the webhook with those of its Service and its pods, and look for a network policy",
+            "kubectl get -o yaml {unconnected}",
+        ),
+        START_WEBHOOK,
+    ),
 )
 def _unavailable(node: Node, cluster: Cluster) -> Verdict:
-    """An admission webhook with `failurePolicy: Fail` does not answer. Critical if it blocks what the cluster needs to
-    recover; a warning if only a log shows it, and its pod is ready.
+    """An admission webhook with `failurePolicy: Fail` does not answer: it has no ready pod, its calls fail, or its
+    certificate does not fit its `caBundle`. Critical if it blocks what the cluster needs to recover; a warning if only
+    a log or a test connection shows it, and its pod is ready.
 
     Repair: `webhook_ignore`, with consent: sets the policy to Ignore until the webhook answers again.
     """
@@ -61,17 +72,25 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     waiting = tuple(each.workload for each in _blocked(node) if each.name in {hook.name for hook in dead})
     services = tuple(dict.fromkeys(each.service for each in dead))
     # A log shows the calls that have failed, but not whether others were answered.
-    logged = failed_calls(cluster).keys() - stopped_canaries(cluster).keys()
-    certain = [each for each in dead if each.ready is False or each.ca_expires in expired or each.name not in logged]
+    stopping = stopped_canaries(cluster)
+    certain = [each for each in dead if each.ready is False or each.ca_expires in expired or each.name in stopping]
+    faulty = [(hook, fault) for hook in dead if (fault := fault_of(hook, cluster))]
+    cause, values = "", {}
+    if faulty and not certain:
+        hook, fault = faulty[0]
+        cause = f": {fault.why}"
+        values = {"untrusting" if fault.kind == "certificate" else "unconnected": hook.configuration}
     is_needed = any(_NEEDED & set(each.resources) and not each.only for each in certain)
     return Found(
         "critical" if waiting or is_needed else "warning",
         f"no {short_list(blocked)} can be created or changed, "
         f"because the admission webhook of {short_list(services)} does not answer"
-        + (f", at least since {age(min(began), cluster.now)}" if began else ""),
+        + (f", at least since {age(min(began), cluster.now)}" if began else "")
+        + cause,
         tuple(f"{each.configuration}: {each.name}, failurePolicy: Fail, {_why(each, cluster)}" for each in dead[:SHOWN])
         + ((f"kube-system lacks pods of {short_list(waiting)}",) if waiting else ()),
         settling=True,
+        values=values,
     )
 
 
@@ -81,6 +100,8 @@ def _why(webhook: Webhook, cluster: Cluster) -> str:
         return f"no pod of {webhook.service} is ready"
     if webhook.ca_expires is not None and webhook.ca_expires <= cluster.now:
         return f"its caBundle expired {webhook.ca_expires:%Y-%m-%d}"
+    if fault := fault_of(webhook, cluster):
+        return fault.why
     return f"calls fail although a pod of {webhook.service} is ready: {failed_calls(cluster)[webhook.name]}"
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
@@ -27,6 +28,7 @@ _CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted p
 _STARTING = 300  # seconds for which a new pod without an error is on its way
 _QUIET_START = 60  # seconds for which a workload whose pod starts without an error gets no warning
 _AT_ONCE = 10  # seconds by which two records of the same moment may differ
+_PULL = re.compile(r"pull(?:ing| and unpack)? image|ErrImagePull|ImagePullBackOff|/manifests/")
 _CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 
 
@@ -67,6 +69,13 @@ class Account:
     def is_finding(self) -> bool:
         """Tell whether an outage, a node or the order of its pods makes the failure a critical finding."""
         return bool(self.outage or self.faulty_node or self.suspect or self.is_deadlocked)
+
+    @property
+    def lacks_image(self) -> bool:
+        """Tell whether the pod's image cannot be pulled. After a boot, its status may only show an old back-off."""
+        if self.pod is None:
+            return False
+        return "ImagePull" in self.pod.status or (not self.error.is_logged and bool(_PULL.search(self.error.text)))
 
     @property
     def is_unrelated(self) -> bool:
@@ -211,21 +220,28 @@ def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severit
         return None
     if pod is not None and (_has_ended_by_itself(pod) or pod.deleted > now - _CLEAN_UP):
         return None
+    if pod is not None and pod.deleted and workload.kind == "Pod":
+        return None
     began = pod.created if pod else failure.since or workload.created
     if began > now - _QUIET_START and not account.error.text and not failure.has_worked:
         return None
-    if failure.comes_with_template or _was_never_available(workload):
+    if failure.comes_with_template or _has_never_run(workload, failure):
         return "warning"
     if pod is None:
         return "critical"
     is_leftover = workload.kind == "Pod" and pod.phase in ("Failed", "Succeeded")
     has_failed = failure.has_worked or account.error.is_logged or not _needs_no_proof(account, failure, cluster)
-    is_task = pod.restart_policy != "Always" and workload.kind == "Pod"
+    is_running = any(container.running_since for container in pod.containers)
+    is_task = pod.restart_policy != "Always" and (workload.kind == "Pod" or is_running)
     return "critical" if has_failed and not is_leftover and not is_task else "warning"
 
 
-def _was_never_available(workload: Workload) -> bool:
-    """Tell whether a Deployment has lacked pods since it was created. One with several may have had some of them."""
+def _has_never_run(workload: Workload, failure: Failure) -> bool:
+    """Tell whether the workload has failed since it was created. One with several pods may have had some of them."""
+    if failure.has_worked:
+        return False
+    if workload.kind not in BUILT_IN:  # an operator takes a while to create its first pod
+        return 0 < failure.since < workload.created + _STARTING
     is_single = workload.kind == "Deployment" and workload.wanted == 1
     return is_single and 0 < workload.unavailable_since <= workload.created + _AT_ONCE
 

@@ -31,6 +31,7 @@ __all__: list[str] = []
 
 _RUNBOOKS = ("an-application-does-not-start", "a-database-does-not-start")
 _UNKNOWN = "it is unknown whether the applications run"
+_PULLING = 180  # seconds in which a registry starts after a power cut
 _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
 
 
@@ -152,7 +153,7 @@ def _found(account: Account, cluster: Cluster) -> Found:
         f"{lack}: {peer or error.text or state_of(account, cluster)}",
         # The terminal lists the evidence of a problem's workloads together, so each line names its pod or workload.
         ("; ".join(_evidence(account, cluster)), *_about_others(account, cluster)),
-        settling=worth_waiting_until(account, cluster, asked=int(cluster.now.timestamp())) > cluster.now.timestamp(),
+        settling=_may_pass(account, cluster),
         code="workload.node_at_fault" if account.faulty_node else "workload.down",
         about=workload.name,
         object=workload.object,
@@ -162,12 +163,22 @@ def _found(account: Account, cluster: Cluster) -> Found:
     )
 
 
+def _may_pass(account: Account, cluster: Cluster) -> bool:
+    """Tell whether the operator should wait. A registry that has been away for minutes needs a look."""
+    now = int(cluster.now.timestamp())
+    if account.lacks_image and 0 < account.since < now - _PULLING:
+        return False
+    return (not account.is_unrelated or not account.error.text) and worth_waiting_until(
+        account, cluster, asked=now
+    ) > now
+
+
 def _fault(account: Account) -> str:
     """Return what the workloads of one problem have in common. An error of its own makes a workload its own problem."""
     error = account.error.text
     if account.faulty_node:
         return f"node/{account.faulty_node}"
-    if account.pod is not None and "ImagePull" in account.pod.status:
+    if account.lacks_image:
         return "images"
     if account.error.is_logged and search(error, "connection_fails", "application_lacks_server"):
         return error  # the same server outside the cluster, for example
@@ -182,6 +193,8 @@ def _about_others(account: Account, cluster: Cluster) -> Iterator[str]:
         return
     if any(wait.server for wait in lacking):
         yield f"{name}: these workloads wait for each other, so one of them has to start without the other"
+    if account.pod is not None and account.pod.secrets and search(account.error.text, "file_missing"):
+        yield f"{account.pod.name}: the file may be a key that the Secret {briefly(account.pod.secrets)} lacks"
     if account.pod is not None and account.error.ending:
         yield from (f"{account.pod.name}: {path.line}" for path in data_paths(account.pod, cluster))
 

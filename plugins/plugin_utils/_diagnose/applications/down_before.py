@@ -57,8 +57,7 @@ def _is_of_application(finding: Finding, cluster: Cluster) -> bool:
 def _has_failed(account: Account, cluster: Cluster) -> bool:
     """Tell whether the workload fails. A pod that is only starting might have come up without the run."""
     is_overdue = 0 < account.since < cluster.now.timestamp() - _STARTING
-    has_error = bool(account.error.text or account.error.ending)
-    return has_error or account.is_deadlocked or is_overdue or account.standstill == "critical"
+    return bool(account.error.text or account.error.ending or account.is_deadlocked or is_overdue)
 
 
 def _is_no_worse(finding: Finding, cluster: Cluster, before: Mapping[str, int]) -> bool:

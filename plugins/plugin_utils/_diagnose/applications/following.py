@@ -74,8 +74,9 @@ def _dead_webhooks(cluster: Cluster) -> list[str]:
 
 
 def _crashing_backend(service: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
-    """Return the finding about a workload behind the Service that crashes by itself. A webhook may block any other."""
-    crashing = (_about(server, findings) for server in behind_service(service, cluster) if server.error.ending)
+    """Return the finding about a workload behind the Service that fails by itself. A webhook may block any other."""
+    servers = (server for server in behind_service(service, cluster) if server.error.ending or server.lacks_image)
+    crashing = (_about(server, findings) for server in servers)
     return next((finding for finding in crashing if finding and not finding.cause), None)
 
 

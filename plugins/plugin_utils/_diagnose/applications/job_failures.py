@@ -132,7 +132,7 @@ def _has_hit_cron_job(outage: Outage, job: Job) -> bool:
 
 def keeps_failing(job: Job, cluster: Cluster) -> bool:
     """Tell whether a CronJob's run has failed, unless a single run of a frequent one has only missed its server."""
-    if job.kind != "CronJob" or not job.started:
+    if job.kind != "CronJob" or job.is_suspended or not job.started:
         return False
     is_single = job.pause <= _FREQUENT and job.started < job.succeeded + 2 * job.pause - _RUN // 2
     lacks_server = search(_error(job, cluster).text, "connection_fails", "application_lacks_server")

@@ -54,6 +54,8 @@ def state_of(account: Account, cluster: Cluster, *, with_peers: bool = False) ->
         return f"no kubelet reports on {pod.node}"
     if any(container.is_on_probation for container in pod.containers):
         return f"has just started again after crashes on {pod.node}"
+    if account.lacks_image and pod.status == "CrashLoopBackOff":
+        return f"cannot pull its image on {pod.node}"
     nodes = {pod.node}
     if with_peers:
         alike = (peer.node for peer in workload.pods if peer.node and peer.status == pod.status)

@@ -399,7 +399,7 @@
   pattern: '(?:open|stat|lstat|mkdir) (?P<subject>[^\s:]+): no such file or directory'
   check: file
   cause: "{place} names {what}"
-  advice: correct the path or create the file; a pod also needs a volume and a mount that contain it
+  advice: correct the path or create the file; a pod needs it in a mounted volume, or as a key of a mounted Secret or ConfigMap
   sample: '"command failed" err="open /etc/kubernetes/tokens.csv: no such file or directory"'
 - name: file_is_directory
   pattern: '(?:read|open) (?P<subject>/[^\s:]+): is a directory'

@@ -5,10 +5,11 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from ...codec import OPTIONAL
 from ..pki.certificates import load_pems
 from ..text.kubeconfig import decoded
 from ..text.logs import Line, moment
@@ -35,6 +36,8 @@ IGNORED = "kuberevive.io/failure-policy-was-fail"
 ASIDE = {"key": "kuberevive.io/set-aside", "operator": "Exists"}
 # The configuration through which a repair calls a webhook. The digit puts it before others, which are sorted by name.
 TEST_CONFIGURATION = "0-kuberevive-canary"
+_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----")
+_LARGEST_BUNDLE = 20_000  # characters
 
 
 @dataclass(frozen=True)
@@ -64,6 +67,11 @@ class Webhook:
     only: str = ""
     # its objectSelector, in JSON
     selector: str = "{}"
+    # the cluster IP of its Service, and the port that it calls
+    address: str = field(default="", metadata=OPTIONAL)
+    port: int = field(default=0, metadata=OPTIONAL)
+    # the certificates in its caBundle, in PEM; None: not known, or too many to keep
+    ca_bundle: str | None = field(default=None, metadata=OPTIONAL)
 
     @property
     def is_aside(self) -> bool:
@@ -84,6 +92,8 @@ class Backend:
     ready: bool | None = None
     # last change of the endpoints
     since: datetime | None = None
+    # its cluster IP
+    address: str = ""
 
 
 @dataclass(frozen=True)
@@ -143,6 +153,9 @@ def webhooks(plural: str, objects: Iterable[Mapping[str, Any]], backends: Mappin
                     backends.get(at, Backend()).since,
                     only,
                     json.dumps(selector),
+                    address=backends.get(at, Backend()).address,
+                    port=int(client["service"].get("port", 443)) if at else 0,
+                    ca_bundle=_certificates(str(client.get("caBundle") or "")),
                 )
             )
     return found
@@ -167,6 +180,18 @@ def _ca_expiry(bundle: str) -> datetime | None:
     return max((ca.not_valid_after_utc for ca in load_pems(decoded(bundle))), default=None)
 
 
+def _certificates(bundle: str) -> str | None:
+    """Return the certificates of a caBundle, without whatever else it has. Return None if they are too many."""
+    text = "".join(f"{block}\n" for block in _CERTIFICATE.findall(decoded(bundle)))
+    return text if len(text) <= _LARGEST_BUNDLE else None
+
+
+def _cluster_ip(rows: Sequence[Mapping[str, Any]]) -> str:
+    """Return the address in the row of a Service, whose cells are its name, its type and its cluster IP."""
+    cells = (str(cell) for row in rows for cell in row["cells"][2:3])
+    return next((cell for cell in cells if re.fullmatch(r"[0-9a-f]*[.:][0-9a-f.:]+", cell)), "")
+
+
 def _opted_in(selector: Mapping[str, Any]) -> bool:
     """Return whether the selector requires an opt-in label, other than the name of the namespace kube-system."""
     name = "kubernetes.io/metadata.name"
@@ -186,12 +211,12 @@ def endpoints(
     out after a timeout or an API error, or if it needs no Endpoints (ExternalName).
     """
     found = {}
-    for service, (code, rows), (of_service, __) in zip(services, answers[::2], answers[1::2], strict=False):
+    for service, (code, rows), (of_service, own_rows) in zip(services, answers[::2], answers[1::2], strict=False):
         if code == 200:
             metas = [(row.get("object") or {}).get("metadata") or {} for row in rows]
             times = (moment(str(each.get("time"))) for meta in metas for each in meta.get("managedFields") or ())
             ready = any(str(row["cells"][1]) not in ("", "<none>") for row in rows)
-            found[service] = Backend(ready, max(filter(None, times), default=None))
+            found[service] = Backend(ready, max(filter(None, times), default=None), _cluster_ip(own_rows))
         elif code == of_service == 404:
             found[service] = Backend(False)
     return found

@@ -18,6 +18,7 @@ __all__ = [
     "Ending",
     "Event",
     "Job",
+    "LoadBalancer",
     "Mount",
     "NodeRuns",
     "Pod",
@@ -260,6 +261,31 @@ class Service:
 
 
 @dataclass(frozen=True)
+class LoadBalancer:
+    """A Service of the type LoadBalancer."""
+
+    # NAMESPACE/NAME
+    name: str
+    uid: str = ""
+    created: int = 0
+    # Its external addresses or host names; none while it is pending.
+    addresses: tuple[str, ...] = ()
+    # Its externalTrafficPolicy.
+    policy: str = ""
+    # The nodes of its ready pods. None if it has no selector, or if its pods are unread.
+    ready_on: tuple[str, ...] | None = None
+    # Address -> host -> what service_addresses.sh says of it there.
+    answers: dict[str, dict[str, str]] = field(default_factory=dict)
+    # Its warnings, the newest first. Only read if it has no address, or if one is silent.
+    events: tuple[Event, ...] = ()
+
+    @property
+    def object(self) -> str:
+        """Return service/NAMESPACE/NAME, by which findings name it."""
+        return f"service/{self.name}"
+
+
+@dataclass(frozen=True)
 class Attachment:
     """A VolumeAttachment."""
 
@@ -328,6 +354,13 @@ class Applications:
     jobs_unread: str = field(default="", metadata=OPTIONAL)
     # The object of a controller without a pod -> why it is unknown whether that controller works.
     unknown: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
+    # The Services of the type LoadBalancer, or why they are unknown.
+    load_balancers: tuple[LoadBalancer, ...] = field(default=(), metadata=OPTIONAL)
+    load_balancers_unread: str = field(default="", metadata=OPTIONAL)
+    # The nodes whose label excludes them from load balancers. Only read if there is such a Service.
+    excluded_nodes: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
+    # The addresses with which the nodes that were asked have a session of BGP; "unknown" if one could not tell.
+    bgp_peers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
 
     @property
     def pods(self) -> list[Pod]:

@@ -189,11 +189,7 @@ def _changed(whole: ApiObject, revisions: Iterable[Row]) -> int:
 
 def _with_events(api: Api, workloads: Sequence[tuple[str, Workload]]) -> dict[str, Workload]:
     """Add the warnings about each UID's workload without a pod, and about each pod whose status shows no error."""
-
-    def path(name: str, uid: str) -> str:
-        selector = f"involvedObject.uid%3D{uid},type%3DWarning"
-        return f"/api/v1/namespaces/{name.partition('/')[0]}/events?fieldSelector={selector}"
-
+    path = objects.events_path
     empty = (path(w.name, uid) for uid, w in workloads if uid and w.is_examined and not w.pods and not w.events)
     quiet = (path(pod.name, pod.uid) for __, workload in workloads for pod in workload.pods if _is_quiet(pod))
     found = api.wholes((*empty, *quiet))

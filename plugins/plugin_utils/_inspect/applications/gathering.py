@@ -14,6 +14,7 @@ from .asking import EXAMINED, Api, Query, Unread
 from .controllers import data_owners_of, other_controllers, worth_reading
 from .examining import counted, examined, is_ready, pod_facts
 from .jobs import JOB_TABLES, job_paths, jobs_of
+from .load_balancers import SERVICE_TABLE, with_load_balancers
 from .lookup import paths_of
 from .owners import other_workloads, unexplained
 from .services import services_beside
@@ -36,7 +37,9 @@ def gather(api: Api, query: Query) -> Applications:
 
 def _gathered(api: Api, query: Query) -> Applications:
     of_silent_nodes = (("Pod", path) for path in tables.on_nodes(query.silent))
-    listed, further = api.rows_and_tables([*OVERVIEW, *of_silent_nodes], [*KEPT, *JOB_TABLES])
+    listed, (services, *further) = api.rows_and_tables(
+        [*OVERVIEW, *of_silent_nodes], [SERVICE_TABLE, *KEPT, *JOB_TABLES]
+    )
     kept_tables, job_tables = further[: len(KEPT)], further[len(KEPT) :]
     *of_kinds, sets, unlabelled, stopped, of_revisions, of_hashes = listed[: len(OVERVIEW)]
     built_in = [row for rows in of_kinds for row in rows if _is_application(row)]
@@ -77,6 +80,7 @@ def _gathered(api: Api, query: Query) -> Applications:
         jobs_unread=jobs_unread,
         unknown=controllers.unknown | ({"a controller without a pod": why} if why else {}),
     )
+    found = with_load_balancers(api, found, services, query)
     return _with_volumes(api, replace(found, services=services_beside(api, found.workloads, query)))
 
 

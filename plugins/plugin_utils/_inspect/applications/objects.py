@@ -15,6 +15,7 @@ __all__ = [
     "claim_of",
     "claims_of_pod",
     "events_of",
+    "events_path",
     "failures_of",
     "held_back",
     "is_pinned_to",
@@ -183,6 +184,12 @@ def failures_of(whole: ApiObject) -> tuple[Event, ...]:
         Event(each.get("reason", ""), _text(each.get("message")), epoch(each.get("lastTransitionTime")))
         for each in failures
     )
+
+
+def events_path(name: str, uid: str) -> str:
+    """Return the path of the warnings about the object NAMESPACE/NAME with this UID."""
+    selector = f"involvedObject.uid%3D{uid},type%3DWarning"
+    return f"/api/v1/namespaces/{name.partition('/')[0]}/events?fieldSelector={selector}"
 
 
 def events_of(wholes: Iterable[ApiObject]) -> tuple[Event, ...]:

@@ -160,6 +160,9 @@ kr_start_errors() {
       if (gsub(/   +/, " | ", text)) text = substr(text, 1, 3000)
       else if (length(text) > 700) text = substr(text, 1, 250) " ... " substr(text, length(text) - 440)
       if (!(pod in steps) || steps[pod] != step) { count[pod] = 0; first[pod] = $1 }
+      # A mere back-off does not say why the pull has failed; the attempt before it does.
+      else if (text ~ /^Back-off pulling image "[^"]*"$/ && said[pod] !~ /^Back-off pulling image "[^"]*"$/)
+        text = said[pod] ~ /image "/ ? said[pod] : substr(text, 10) ": " said[pod]
       # The errors of Docker do not name the image; the back-offs between them do.
       else if (step == "image" && text !~ /image "/ && match(said[pod], /image "[^"]+"/))
         text = "pulling " substr(said[pod], RSTART, RLENGTH) ": " text

@@ -37,7 +37,10 @@ _COMPONENTS = {
 }
 _KUBECTL = re.compile(r"(?:^|[;&|] )kubectl ")
 _LOG = READ_LOG.text
-_NO_IMAGE = "let {} pull the image that the problem names, or import that image there"
+_NO_IMAGE = (
+    "let {} pull the image that the problem names, or import that image there. With imagePullPolicy: Always, the"
+    " registry must answer even then"
+)
 _CREATE_REQUIRED = Advice(
     "create that workload or scale it up, or correct its name in kuberevive_required_workloads",
     "kubectl get deployments,statefulsets,daemonsets -A",
@@ -100,7 +103,7 @@ def _for_workload(finding: Finding, usual: Advice, cluster: Cluster) -> Advice |
         paths = " and ".join(volume.path for volume in data_paths(account.pod, cluster))
         data = f"{paths} on {account.pod.node}" if paths else "its volume"
         return Advice(_COPY_FIRST.format(workload=title_of(account.workload), data=data), command, is_exact=True)
-    text = _NO_IMAGE.format(account.pod.node) if "ImagePull" in account.pod.status else usual.text
+    text = _NO_IMAGE.format(account.pod.node) if account.lacks_image else usual.text
     return Advice(text, command)
 
 

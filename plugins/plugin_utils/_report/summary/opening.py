@@ -178,6 +178,8 @@ def _harm(diagnosis: Diagnosis, cluster: Cluster) -> Iterator[str]:
         yield f"some pods cannot {_joined(lost, 'or')}"
     if "node_port" in failing:
         yield "a NodePort does not answer on every node"
+    if services := [finding.about for finding in diagnosis.findings if finding.code == "workload.load_balancer_down"]:
+        yield f"the LoadBalancer of {_some(services)} fails"
     if jobs := [finding.about for finding in diagnosis.findings if finding.object.startswith(("job/", "cronjob/"))]:
         yield f"the last run of {_some(jobs)} has not succeeded"
 

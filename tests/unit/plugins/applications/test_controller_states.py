@@ -100,8 +100,8 @@ def test_a_database_without_any_pod_is_down_after_an_outage(status, says):
 def test_without_an_outage_it_is_counted_and_named():
     cluster = read(database(Site(), SINCE_THE_BOOT).workload("Deployment", "db/operator", {}))
     counted = census(diagnosed(cluster), cluster)
-    assert (diagnosed(cluster).findings, counted.sentence, counted.down) == (
-        (),
+    assert ([finding.summary for finding in diagnosed(cluster).critical], counted.sentence, counted.down) == (
+        ["Cluster db/pg has 0 of 2 ready pods: pods are not created"],
         "1 of 2 workloads run",
         "db/pg is down.",
     )
@@ -111,7 +111,8 @@ def test_a_database_that_was_created_after_the_outage_is_not_blamed_on_it():
     site = rebooted().custom(
         "Cluster", "db/pg", {"instances": 2}, created=60, conditions=[condition("Ready", False, 60)]
     )
-    assert found(site) == []
+    assert found(site) == ["Cluster db/pg has 0 of 2 ready pods: pods are not created"]
+    assert not diagnosed(read(site)).critical
 
 
 @pytest.mark.parametrize("since", [BOOT - 60, BOOT - 600])
@@ -243,7 +244,7 @@ def test_a_required_machine_stands_for_its_instance(name, pod, findings):
 def test_a_required_resource_stands_for_its_stateful_set(pod, findings):
     site = Site().custom("Store", "db/main", {}, None).workload("StatefulSet", "db/idle", owner="Store/main")
     site.workload("StatefulSet", "db/store-main", pod, owner="Store/main").workload("Deployment", "db/x", wanted=1)
-    assert len(found(site, "store/db/main")) == findings
+    assert sum(summary.startswith("the required") for summary in found(site, "store/db/main")) == findings
 
 
 @pytest.mark.parametrize(

@@ -144,8 +144,9 @@ ITS_OWN = {
 
 @pytest.mark.parametrize("build", ITS_OWN.values(), ids=ITS_OWN)
 @pytest.mark.parametrize("name", ["cronjob.batch/erp/dump", "cj/erp/dump", "erp/dump"])
-def test_a_failure_without_an_outage_only_counts_if_required(build, name):
-    assert found(build()) == []
+def test_a_failure_without_an_outage_is_only_critical_if_required(build, name):
+    expected = [] if build is ITS_OWN["it is suspended"] else [("warning", "CronJob erp/dump fails")]
+    assert [(severity, summary.partition(":")[0]) for severity, summary in found(build())] == expected
     assert [severity for severity, __ in found(build(), name)] == ["critical"]
 
 

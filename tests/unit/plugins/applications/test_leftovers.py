@@ -268,7 +268,7 @@ def test_a_rejected_token_is_renewed_and_its_pod_replaced(secret, log):
 
 def test_a_pod_that_does_not_use_the_token_which_all_pods_get_is_not_replaced():
     cluster = agent("default-token-x7k2p", "no such table")
-    assert roots(cluster) == [("pki.stored_token_rejected@m1", "warning")]
+    assert sorted(roots(cluster)) == [("pki.stored_token_rejected@m1", "warning"), ("workload.down@m1", "critical")]
     assert "replaces" not in decided(cluster)[0][0].args
 
 

@@ -145,7 +145,8 @@ def test_a_rollout_is_one_workload_and_can_be_required():
 @pytest.mark.parametrize("name", ["db/pg", "pod/db/pg-1"])
 @pytest.mark.parametrize(("pod", "findings"), [({}, 0), ({"unready": DAY}, 1)])
 def test_an_operators_workload_and_its_single_pod_can_be_required(name, pod, findings):
-    assert len(down(Site().pod("db/pg-1", owner="Cluster/pg", **pod).read(required_workloads=[name]))) == findings
+    cluster = Site().pod("db/pg-1", owner="Cluster/pg", **pod).read(required_workloads=[name])
+    assert sum(finding.code == "workload.required_down" for finding in diagnosed(cluster).critical) == findings
 
 
 TASKS = {

@@ -22,10 +22,10 @@ LEDGER, TOY = "pods-bank-ledger-0", "pods-team-toy-0"
 
 
 def site_with(*, is_ledger_down):
-    """A team's pod has crashed for a week. The ledger has crashed since the boot of its node, or runs."""
+    """One of a team's pods has crashed for a week. The ledger has crashed since the boot of its node, or runs."""
     site = Site()
     site.boots["w1"] = [booted(HOUR, 60)]
-    site.workload("Deployment", "team/toy", crashing([*crash_loop(7 * DAY, HOUR + 120), *crash_loop(HOUR - 30)]))
+    site.workload("Deployment", "team/toy", crashing([*crash_loop(7 * DAY, HOUR + 120), *crash_loop(HOUR - 30)]), {})
     ledger = crashing([7 * DAY, *crash_loop(HOUR - 30)]) if is_ledger_down else {}
     site.workload("StatefulSet", "bank/ledger", ledger)
     site.words.clear()

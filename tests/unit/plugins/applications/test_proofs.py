@@ -18,6 +18,7 @@ from builders.applications import (
 )
 from builders.captured import changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.accounts import accounts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end, verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
@@ -35,6 +36,11 @@ def rebooted(ago=HOUR):
 def down(cluster):
     """The objects of the critical findings about workloads."""
     return [finding.object for finding in diagnosed(cluster).critical if finding.code.startswith("workload.")]
+
+
+def blamed(cluster):
+    """The objects of the workloads whose failure an outage may have caused."""
+    return [name for name, account in accounts(cluster).items() if account.is_finding]
 
 
 def counted(cluster):
@@ -105,10 +111,10 @@ def test_a_good_start_after_the_boot_is_no_proof(pod):
 
 
 @pytest.mark.parametrize(("began", "is_finding"), [(3 * DAY - 300, True), (DAY, False)])
-def test_days_after_an_outage_only_a_failure_of_its_first_hour_is_a_finding(began, is_finding):
+def test_days_after_an_outage_only_a_failure_of_its_first_hour_is_put_down_to_it(began, is_finding):
     pod = {"unready": began, "starts": [WEEK, 3 * DAY - 30]}
     cluster = rebooted(3 * DAY).workload("StatefulSet", "store/db", pod).read()
-    assert bool(down(cluster)) is is_finding
+    assert bool(blamed(cluster)) is is_finding
     assert counted(cluster).not_ready[0].blame == "nothing shows whose fault it is"
 
 
@@ -166,15 +172,15 @@ def test_a_failure_before_the_start_of_the_api_servers_may_have_begun_while_they
     ],
     ids=["another server ran on", "it serves", "an old failure", "an old start", "a new template"],
 )
-def test_other_failures_before_the_start_of_an_api_server_are_no_finding(pods, written, started):
-    assert down(Site().workload("StatefulSet", "store/db", *pods, **written).read(api_started(**started))) == []
+def test_other_failures_before_the_start_of_an_api_server_are_not_put_down_to_it(pods, written, started):
+    assert blamed(Site().workload("StatefulSet", "store/db", *pods, **written).read(api_started(**started))) == []
 
 
 @pytest.mark.parametrize(("seen_working", "expected"), [(700, []), (500, ["statefulset/store/db"])])
 def test_a_renewal_knows_that_the_api_servers_worked_until_it_restarted_them(seen_working, expected):
     cluster = Site().workload("StatefulSet", "store/db", FOR_HOURS).read(api_started(600))
     facts = replace(cluster.applications, api_away=(0, NOW - seen_working))
-    assert down(replace(cluster, applications=facts)) == expected
+    assert blamed(replace(cluster, applications=facts)) == expected
 
 
 BUSY = {
@@ -197,10 +203,10 @@ def test_a_rollout_with_a_ready_pod_is_no_finding_however_recent_the_outage():
 
 
 def test_the_first_line_and_the_verdict_name_what_is_down_also_with_exit_code_0():
-    site = Site().workload("Deployment", "shop/web", crashing(crash_loop(DAY)))
+    site = Site().workload("Deployment", "shop/web", replaced(DAY), changed=DAY)
     cluster = site.workload("Deployment", "shop/half", {}, crashing(crash_loop(DAY))).read()
     assert end(diagnosed(cluster), 0) == ("healthy", "")
-    assert first_line(cluster) == "shop/web is down. The cluster is healthy."
+    assert first_line(cluster) == "shop/web is down. The cluster works, but needs your attention."
     assert verdict(diagnosed(cluster), cluster).endswith("0 of 2 workloads run. shop/web is down.")
 
 

@@ -70,7 +70,8 @@ def summaries(site, *names):
 def test_a_required_workload_decides_although_the_fault_is_its_own():
     site = Site().workload("Deployment", "shop/web", crashing(crash_loop(DAY)) | {"log": ["no licence"]})
     site.workload("StatefulSet", "shop/db", {}).pod("shop/mailer")
-    assert summaries(site) == summaries(site, "shop/db", "pod/shop/mailer") == []
+    unrequired = ["Deployment shop/web has 0 of 1 ready pods: no licence"]
+    assert summaries(site) == summaries(site, "shop/db", "pod/shop/mailer") == unrequired
     assert summaries(site, "shop/web", "deployment/shop/web") == [
         "the required Deployment shop/web has 0 of 1 ready pods: no licence"
     ]
@@ -89,7 +90,7 @@ def test_a_required_workload_decides_although_the_fault_is_its_own():
 def test_a_required_workload_that_is_absent_is_not_healthy(name, says):
     site = Site().workload("Deployment", "shop/web", {}).workload("Deployment", "shop/idle")
     site.pod("shop/done", status="Completed", phase="Succeeded", unready=DAY)
-    (summary,) = summaries(site, name)
+    (summary,) = (summary for summary in summaries(site, name) if summary.startswith("the required"))
     assert says in summary
 
 

@@ -253,18 +253,28 @@ def test_an_error_counts_more_than_a_setting_that_points_the_other_way():
 
 
 def without_outage():
-    site = Site().workload("StatefulSet", "erp/pg", crashes(EMPTY_PID))
-    site.workload("Deployment", "erp/front", crashes(REFUSED)).workload("Deployment", "erp/toy", crashes("error: x"))
+    """Three workloads that fail since their templates were changed, so each is only a warning by itself."""
+    site = Site()
+    for kind, name, line in (
+        ("StatefulSet", "pg", EMPTY_PID),
+        ("Deployment", "front", REFUSED),
+        ("Deployment", "toy", "error: x"),
+    ):
+        site.workload(kind, f"erp/{name}", crashing(crash_loop(HOUR - 2)) | {"log": [line]}, changed=HOUR)
     add_service(site, "erp/front", "app=front", "10.96.7.8", ports="80:30080/TCP", external="192.0.2.80")
     return add_service(site, "erp/sql", "app=pg")
 
 
+def critical_causes(cluster):
+    return {finding.object: finding.cause_object for finding in diagnosed(cluster).critical}
+
+
 def test_the_database_of_a_required_workload_is_a_finding_and_its_log_is_read():
-    assert causes(without_outage().read()) == {}
+    assert critical_causes(without_outage().read()) == {}
     site = without_outage()
-    del site.words["pods-erp-pg-0/app"], site.words["pods-erp-toy-0/app"]
+    del site.words["pods-erp-pg-0/app"]
     cluster = site.read(required_workloads=["erp/front"])
-    assert causes(cluster) == {PG: "", FRONT: PG}
+    assert critical_causes(cluster) == {PG: "", FRONT: PG}
     assert (finding_about(cluster, PG).code, finding_about(cluster, PG).severity) == (
         "workload.needed_down",
         "critical",
@@ -278,7 +288,7 @@ def test_the_database_of_a_required_workload_is_a_finding_and_its_log_is_read():
 def test_a_required_url_stands_below_the_workload_behind_its_service(place, is_served):
     cluster = replace(without_outage().read(), urls={f"http://{place}/": "Connection refused"})
     expected = {PG: "", FRONT: PG, f"url/{place}": FRONT} if is_served else {f"url/{place}": ""}
-    assert causes(cluster) == expected
+    assert critical_causes(cluster) == expected
 
 
 def accepting(name):
@@ -457,17 +467,19 @@ def test_a_cron_job_with_a_fault_of_its_own_or_a_suspended_one_is_no_victim():
 
 
 def test_the_database_of_a_required_cron_job_gets_a_finding():
-    site = add_service(Site(), "erp/sql", "app=pg").workload("StatefulSet", "erp/pg", crashing(crash_loop(DAY)))
+    site = add_service(Site(), "erp/sql", "app=pg").workload(
+        "StatefulSet", "erp/pg", crashing(crash_loop(DAY)), changed=DAY
+    )
     cluster = with_dump(site, REFUSED).read(required_workloads=[DUMP])
     assert causes(cluster) == {PG: "", DUMP: PG}
     assert finding_about(cluster, PG).code == "workload.needed_down"
 
 
-def test_the_log_of_a_failed_job_is_only_read_while_a_workload_has_a_critical_finding():
+def test_the_log_of_a_failed_job_is_read():
     def to_read(site):
         site.words.clear()
         cluster = after_boot(site)
         return [pod.name for pod in unread_pods(cluster, diagnosed(cluster).findings)]
 
     assert to_read(with_dump(erp({}))) == ["erp/pg-0", "erp/dump-9-0"]
-    assert to_read(with_dump(after_cut())) == []
+    assert to_read(with_dump(after_cut())) == ["erp/dump-9-0"]

@@ -21,6 +21,7 @@ from builders.applications import (
 )
 from builders.captured import captured, changed
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.accounts import accounts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.following import (
     with_workload_causes,
@@ -48,8 +49,8 @@ def findings(cluster):
 
 
 def faults(cluster):
-    """Whose fault each failure is. One whose cause is unknown, and that is no finding either, is only "listed"."""
-    found = {finding.about for finding in findings(cluster)}
+    """Whose fault each failure is. One whose cause is unknown, and that no outage is near, is only "listed"."""
+    found = {account.workload.name for account in accounts(cluster).values() if account.is_finding}
     rows = census(diagnosed(cluster), cluster).not_ready
     return {row.name: "listed" if row.fault == "unknown" and row.name not in found else row.fault for row in rows}
 
@@ -61,7 +62,7 @@ def test_a_healthy_cluster_costs_one_round_of_tables_and_counts_what_wants_a_pod
     site.pod("shop/done", status="Completed", phase="Succeeded", policy="Never", unready=9)
     cluster = site.pod("kube-system/kuberevive-canary-1a", unready=1).read()
     assert census(diagnosed(cluster), cluster).sentence == "4 of 4 workloads run"
-    assert len(site.asked) == 12
+    assert len(site.asked) == 13
     with_metadata = (path for path in site.asked if "includeObject=None" not in path)
     rows = {cells[0] for path in with_metadata for cells, __ in site.selected(path)}
     assert rows == {"mailer", "etcd-m1", "kuberevive-canary-1a"}  # none of a built-in workload
@@ -106,8 +107,11 @@ OWN = {
 
 
 @pytest.mark.parametrize("pod", OWN.values(), ids=OWN)
-def test_a_failure_of_its_own_is_listed_and_leaves_the_cluster_healthy(pod):
+def test_a_failure_of_its_own_leaves_the_cluster_healthy_while_another_pod_is_ready(pod):
     cluster = rebooted().workload("Deployment", "shop/web", pod).read()
+    assert faults(cluster) == {"shop/web": "own"}
+    assert end(diagnosed(cluster), 0)[0] == "broken"
+    cluster = rebooted().workload("Deployment", "shop/web", pod, {}).read()
     assert faults(cluster) == {"shop/web": "own"}
     assert end(diagnosed(cluster), 0) == ("healthy", "")
 
@@ -182,9 +186,9 @@ def test_a_bare_pod_that_was_turned_away_counts_but_not_one_that_its_controller_
 def test_an_error_of_nodes_is_the_nodes_fault_if_the_same_pod_runs_elsewhere(log, others, fault):
     site = Site().workload("Deployment", "shop/web", crashing(crash_loop(DAY)) | {"log": [log]}, *others)
     assert faults(site.read()) == {"shop/web": fault}
-    assert [finding.code for finding in findings(site.read())] == (
-        ["workload.node_at_fault"] if fault == "cluster" else []
-    )
+    otherwise = [] if others else ["workload.down"]
+    codes = [finding.code for finding in findings(site.read())]
+    assert codes == (["workload.node_at_fault"] if fault == "cluster" else otherwise)
 
 
 def lost_worker(ago=100):
@@ -331,7 +335,8 @@ def test_the_finalizer_that_keeps_an_ended_pod_is_named_and_its_node_is_not_blam
     deleted = f"{datetime.fromtimestamp(NOW - 600, timezone.utc):%FT%TZ}"
     pod = {"unready": 600, "about": {"deletionTimestamp": deleted, "finalizers": ["example.org/backup"]}, **shown}
     for site in (Site().workload("StatefulSet", "shop/db", pod), Site().pod("shop/db-0", **pod)):
-        said = [(finding.code, finding.severity, finding.summary) for finding in findings(site.read())]
+        others = [finding for finding in findings(site.read()) if finding.code != "workload.down"]
+        said = [(finding.code, finding.severity, finding.summary) for finding in others]
         summary = "the deletion of shop/db-0 waits for the finalizer example.org/backup"
         assert said == ([("workload.deletion_held", "warning", summary)] if is_held else [])
 

@@ -36,6 +36,7 @@ from ..addons_read import whole_objects
 from ..pod_logs import started_pods, unread_pods, with_logs
 from ..read import ClusterRead, Known, Reader
 from ..sections import MOST_NODES, ask_sections
+from .service_addresses import with_answers, with_events
 
 __all__ = ["READ_AT", "list_workloads"]
 
@@ -147,6 +148,8 @@ def _read(work: Reader, known: Known, due: Sequence[_Due]) -> Applications | Non
     store.put_note(READ_AT, datetime.now(timezone.utc))
     names = (*required_workloads(cluster.settings), *ran_before(cluster))
     facts = list_workloads(work, cluster, {name.rpartition("/")[2] for name in names})
+    if facts.load_balancers and (master := reader(cluster) or lease_reporter(cluster)):
+        facts = with_events(partial(_objects, work, cluster, master), with_answers(work, store, cluster, facts))
     down = store.note(_DOWN) or {}
     facts = replace(facts, nodes=_runs(work, store, cluster, _to_ask(facts, cluster)), down_before=down)
     facts = replace(facts, api_away=_api_away(store, cluster))
