@@ -2,7 +2,7 @@
 minor_changes:
   - >-
     **Applications.** The new warning ``workload.job_failed`` names a Job that an outage has killed, and a CronJob that has not succeeded since.
-    It stands below the database that its error names. For that, its filtered log is read while a workload has a critical finding.
+    It stands below the database that its error names. For that, its filtered log is read.
   - >-
     **Applications.** ``kuberevive_required_workloads`` and ``kuberevive_accept`` take any kind, such as ``cronjob/erp/pgdump``,
     ``cluster/db/pg`` or ``virtualmachine/vm/erp``. A misspelt custom kind does not stop the run: a required one is reported as

@@ -8,7 +8,7 @@ from sys import maxsize
 from .._diagnose.applications.accounts import Account, accounts
 from .._diagnose.applications.following import CODES
 from .._diagnose.applications.job_failures import next_run_by, outage_behind
-from .._diagnose.applications.outages import has_had_outage
+from .._diagnose.applications.outages import DAY, has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
 from .._diagnose.applications.wording import state_of, title_of
 from .._diagnose.common.failure_rules import search
@@ -53,7 +53,8 @@ class ApplicationsWait:
                 continue
             until = worth_waiting_until(account, cluster, changed, self.began if is_recent else 0)
             if self._fails_by_itself(account) and name not in needed:
-                until = 0 if account.own_fault else min(until, max(self.began, changed) + _BRIEF)
+                is_older = account.own_fault and account.standstill == "critical"
+                until = 0 if is_older else min(until, max(self.began, changed) + _BRIEF)
             due = next_try(account.pod, cluster) if account.pod else 0
             if now < until and due < min(deadline, until):
                 state = "is in back-off" if due else f"is not ready ({state_of(account, cluster)})"
@@ -76,7 +77,8 @@ class ApplicationsWait:
             return False
         error = account.error
         may_be_of_cluster = not error.is_logged or search(error.text, "connection_fails", "application_lacks_server")
-        return bool(account.own_fault) or not (self.repaired and may_be_of_cluster)
+        is_old = 0 < account.since < self.began - DAY
+        return bool(account.own_fault) or is_old or not (self.repaired and may_be_of_cluster)
 
     def _note(self, down: dict[str, Account], now: int) -> None:
         """Note progress. A workload that gains the same pod again only makes it once."""

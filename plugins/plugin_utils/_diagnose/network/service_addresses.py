@@ -62,6 +62,7 @@ def _may_be_routed(cluster: Cluster) -> bool:
     """Tell whether a node may have a session of BGP with a router. A network plugin has such sessions among nodes."""
     beats = heartbeats(cluster)
     own = {address for node in (beats.nodes.values() if beats else ()) for address in node.addresses}
+    own |= {address for node in cluster.nodes if node.kubelet for __, address in node.kubelet.addresses}
     return not own.issuperset(cluster.applications.bgp_peers if cluster.applications else ())
 
 

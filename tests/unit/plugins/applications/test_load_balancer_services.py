@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 import pytest
-from builders.applications import NOW, Site, quiet_cluster
+from builders.applications import NOW, Site
+from builders.captured import changed
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.workloads import service_addresses
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.views.leases import heartbeats
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.applications.load_balancers import EXCLUDED
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
@@ -94,8 +94,8 @@ def test_an_address_without_a_proof_is_named_as_not_tested(read, external, answe
 
 
 def test_the_sessions_of_a_network_plugin_are_no_router(read):
-    peer = heartbeats(quiet_cluster()).nodes["m2"].addresses[0]
-    assert said(read(site(), bgp=f"[::ffff:{peer}]:179")) == [("critical", NOBODY)]
+    cluster = changed(read(site(), bgp="[::ffff:192.0.2.21]:179"), "w1", "kubelet", addresses=(("eth0", "192.0.2.21"),))
+    assert [found for found in said(cluster) if "LoadBalancer" in found[1]] == [("critical", NOBODY)]
 
 
 def test_a_required_url_that_answers_outweighs_the_silence(read):

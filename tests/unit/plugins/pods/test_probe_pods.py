@@ -122,6 +122,22 @@ def test_the_image_is_known_although_dockers_last_error_does_not_name_it(shell, 
     assert [each.said for each in probed(shell, tmp_path, record)[0].errors] == [kept]
 
 
+@pytest.mark.parametrize(
+    ("first", "kept"),
+    [
+        ("Error response from daemon: dial tcp", 'pulling image "r.io/a:1": Error response from daemon: dial tcp'),
+        ('failed to pull image \\"r.io/a:1\\": no route to host', 'failed to pull image "r.io/a:1": no route to host'),
+    ],
+)
+def test_a_back_off_does_not_hide_why_the_pull_has_failed(shell, tmp_path, first, kept):
+    record = recorded("network-plugin")
+    start = 'w1 kubelet[74]: E1230 20:46:20.2 74 pod_workers.go:1] Error syncing pod 2b ("a_shop(2b)"), skipping: x'
+    back_off = 'ImagePullBackOff: "Back-off pulling image \\"r.io/a:1\\""'
+    said = (f'ErrImagePull: "{first}"', back_off, back_off)
+    record["journal"] = [f"2026-12-30T20:46:{n}0+0000 {start} with {text}" for n, text in enumerate(said)]
+    assert [(error.said, error.count) for error in probed(shell, tmp_path, record)[0].errors] == [(kept, 3)]
+
+
 def test_the_back_off_of_an_exited_container_does_not_hide_its_missing_image(shell, tmp_path):
     record = recorded("network-plugin")
     start = 'w1 kubelet[74]: E1230 20:46:20.2 74 pod_workers.go:1338] "Error syncing pod, skipping" err="x with'
