@@ -75,7 +75,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     stopping = stopped_canaries(cluster)
     certain = [each for each in dead if each.ready is False or each.ca_expires in expired or each.name in stopping]
     faulty = [(hook, fault) for hook in dead if (fault := fault_of(hook, cluster))]
-    cause, values = "", {}
+    cause = ""
+    values: dict[str, str] = {}
     if faulty and not certain:
         hook, fault = faulty[0]
         cause = f": {fault.why}"

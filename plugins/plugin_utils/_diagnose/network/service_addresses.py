@@ -71,7 +71,7 @@ def causes_of_silence(balancer: LoadBalancer, cluster: Cluster) -> Iterator[str]
     facts, beats = cluster.applications or Applications(), heartbeats(cluster)
     excluded = set(facts.excluded_nodes)
     nodes = beats.nodes if beats else {}
-    working = {name for name, node in nodes.items() if node.ready}
+    working = {name for name, node in nodes.items() if node.ready == "True"}
     if nodes and excluded.issuperset(nodes):
         yield f"every node has the label {EXCLUDED}"
     elif working and excluded.issuperset(working):

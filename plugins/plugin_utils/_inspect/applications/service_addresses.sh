@@ -19,7 +19,7 @@ kr_ask_neighbours() {
   local host
   case $1 in *:*) host="[$1]" ;; *) host=$1 ;; esac
   for _ in 1 2; do
-    kr_limit 4 curl -q -gs -m 1 --noproxy '*' -o /dev/null "http://$host:9/" </dev/null >/dev/null 2>&1 || :
+    kr_limit 4 curl -q -gs -m "$KR_FACTOR" --noproxy '*' -o /dev/null "http://$host:9/" </dev/null >/dev/null 2>&1 || :
     KR_ENTRY=
     kr_wait 12 "the neighbour table" kr_entry_is_decided "$1" "$2" >/dev/null || :
     case $KR_ENTRY in
