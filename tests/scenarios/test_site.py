@@ -45,7 +45,6 @@ from scenarios.switching import until
 _GIVEN = os.environ.get("KUBEREVIVE_SITE_LAB")
 __test__ = bool(_GIVEN) or (plays_all() and selected_shard().number == 1)
 
-_LOOKS = ("diagnose", "recover-power-loss", "check-reboot")
 _PROMOTED = "selected new timeline ID"
 _WEB = ("-n", "orders", "deployment/web")
 _SERVING_CERTIFICATE = "openssl s_client -connect 127.0.0.1:6443 </dev/null 2>/dev/null | openssl x509 -noout -serial"
@@ -109,30 +108,29 @@ def containers(lab):
     }
 
 
-def look_during(site, playbook, name, begin, goes_on):
-    """Run the playbook, and prove that its first diagnosis was made between the begin and the end of a change."""
-    log = site.out / name / "output.txt"
-    log.unlink(missing_ok=True)
+@contextmanager
+def kept_from(lab, name, port):
+    """Keep a pod from reaching any server at this port."""
+    pod = json.loads(kubectl(lab, "-n", "orders", "get", "pod", name, "-o", "json"))
+    (node,) = lab.pick((pod["spec"]["nodeName"],))
+    rule = f"PREROUTING -t raw -s {pod['status']['podIP']} -p tcp --dport {port} -j DROP"
+    node_sh(lab, node, f"iptables -I {rule}")
+    try:
+        yield
+    finally:
+        node_sh(lab, node, f"iptables -D {rule}")
 
-    def said():
-        return log.read_text() if log.exists() else ""
 
-    def has_judged():
-        return "\nok: " in said().partition("Evaluate the results")[2]
-
-    with ThreadPoolExecutor(1) as beside:
-        running = beside.submit(play, site, playbook, name)
-        until(lambda: "PLAY [" in said(), 120, "the run to begin")
-        begin()
-        assert "Evaluate the results" not in said(), "the diagnosis was made before the change"
-        until(lambda: has_judged() or running.done(), 600, "the diagnosis")
-        assert goes_on(), "the change was over before the diagnosis"
-    run = running.result()
-    print(run.report["verdict"], run.report["workloads"]["not_ready"])
-    assert_healthy(run)
-    assert (run.changed, run.report["done"]) == (0, []), run.log
-    if playbook == "check-reboot":
-        assert run.report["reboot"]["state"] == "would_come_back", run.log
+def assert_left_alone(site, change, workload):
+    """Run each playbook that looks at the site, while this workload is in the middle of a change."""
+    for playbook in ("diagnose", "recover-power-loss", "check-reboot"):
+        run = play(site, playbook, f"{change}-{playbook}")
+        assert_healthy(run)
+        assert (run.changed, run.report["done"]) == (0, []), run.log
+        if playbook == "check-reboot":
+            assert run.report["reboot"]["state"] == "would_come_back", run.log
+        else:
+            assert [seen["name"] for seen in run.report["workloads"]["not_ready"]] == [workload], run.log
 
 
 def test_a_backup_and_a_renewal_leave_the_applications_alone(site, lab):
@@ -147,32 +145,36 @@ def test_a_backup_and_a_renewal_leave_the_applications_alone(site, lab):
     assert containers(lab) == before
 
 
-@pytest.mark.parametrize("playbook", _LOOKS)
-def test_a_switchover_is_no_finding(site, lab, playbook):
+def test_a_switchover_is_no_finding(site, lab):
+    """The lab's switchover takes 15 s. So the old primary is kept from following the new one, as in a long rewind."""
     before, primary = containers(lab), status_of(lab)["currentPrimary"]
-    look_during(site, playbook, f"switchover-{playbook}", lambda: begin_switchover(lab), lambda: not is_whole(lab))
+    with kept_from(lab, primary, 5432):
+        begin_switchover(lab)
+        assert_left_alone(site, "switchover", "db")
+        assert not is_whole(lab), "the switchover was over before the last run"
     await_whole(lab)
     assert status_of(lab)["currentPrimary"] != primary
     # The old primary ends its own container, to start again as a replica.
     assert {key[0] for key, __ in containers(lab).items() ^ before.items()} == {primary}
 
 
-@pytest.mark.parametrize("playbook", _LOOKS)
-def test_a_rollout_is_no_finding(site, lab, playbook):
+def roll_out(lab, start_seconds):
+    """Replace one pod of the web tier at a time, without a spare one. A new pod needs so long to become ready."""
+    container = {"name": "web", "readinessProbe": {"initialDelaySeconds": start_seconds}}
+    container["env"] = [{"name": "RELEASE", "value": os.urandom(4).hex()}]
+    strategy = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
+    spec = {"strategy": strategy, "template": {"spec": {"containers": [container]}}}
+    kubectl(lab, "patch", *_WEB, "-p", json.dumps({"spec": spec}))
+
+
+def test_a_rollout_is_no_finding(site, lab):
     before = containers(lab)
-
-    def begin():
-        """Replace one pod at a time, without a spare one. A new pod needs ten seconds to become ready."""
-        container = {"name": "web", "readinessProbe": {"initialDelaySeconds": 10}}
-        container["env"] = [{"name": "RELEASE", "value": os.urandom(4).hex()}]
-        strategy = {"rollingUpdate": {"maxSurge": 0, "maxUnavailable": 1}}
-        spec = {"strategy": strategy, "template": {"spec": {"containers": [container]}}}
-        kubectl(lab, "patch", *_WEB, "-p", json.dumps({"spec": spec}))
-
-    def goes_on():
-        return "Waiting for" in kubectl(lab, "rollout", "status", *_WEB, "--watch=false")
-
-    look_during(site, playbook, f"rollout-{playbook}", begin, goes_on)
+    roll_out(lab, start_seconds=900)
+    try:
+        assert_left_alone(site, "rollout", "web")
+        assert "Waiting for" in kubectl(lab, "rollout", "status", *_WEB, "--watch=false")
+    finally:
+        roll_out(lab, start_seconds=0)
     kubectl(lab, "rollout", "status", *_WEB, "--timeout=300s", timeout=330)
     after = containers(lab)
     assert all(key[0].startswith("web-") and not after.get(key) for key, __ in after.items() ^ before.items())
@@ -209,19 +211,6 @@ def test_it_survives_a_shutdown_with_its_start(site, lab, configure):
     assert not judge(lab).down, "the run has called a site healthy that takes no order"
 
 
-@contextmanager
-def without_the_api(lab, name):
-    """Keep a pod from reaching the API server. By itself, a client tries again after up to a minute, at random."""
-    pod = json.loads(kubectl(lab, "-n", "orders", "get", "pod", name, "-o", "json"))
-    (node,) = lab.pick((pod["spec"]["nodeName"],))
-    rule = f"PREROUTING -t raw -s {pod['status']['podIP']} -p tcp --dport 443 -j DROP"
-    node_sh(lab, node, f"iptables -I {rule}")
-    try:
-        yield
-    finally:
-        node_sh(lab, node, f"iptables -D {rule}")
-
-
 def test_it_survives_a_total_restore_from_before_a_switchover(site, lab, configure):
     """The restored Cluster names the server that is the replica now. That server is the first to read it."""
     configure({"postgresql": {"synchronous": None}})  # the operator's default: a second primary then loses orders
@@ -231,7 +220,8 @@ def test_it_survives_a_total_restore_from_before_a_switchover(site, lab, configu
     await_whole(lab)
     present, promoted = status_of(lab)["currentPrimary"], last_logged(lab, earlier, _PROMOTED)
     assert present != earlier
-    with ThreadPoolExecutor(1) as beside, without_the_api(lab, present):
+    # By itself, the present primary would ask the API server again after up to a minute, at random.
+    with ThreadPoolExecutor(1) as beside, kept_from(lab, present, 443):
         lab_command("break", "--name", site.lab, "host.reinstalled")
         # Without an API server, the kubelet of the stopped server has to start again untested.
         story = replace(story, allow=("backup.restore={backup}", "node.restart_kubelet"))
