@@ -13,9 +13,11 @@ settings:
     - "http://{{ ansible_host | regex_replace('[0-9]+$', '21') }}:30082/"
   kuberevive_settle_seconds: 30
 finds:
+  workload.down: [m1]
   workload.required_down: [m1]
   workload.url_failed: [m1]
 leaves:
+  workload.down: [m1]
   workload.required_down: [m1]
   workload.url_failed: [m1]
 ends: refused

@@ -11,6 +11,7 @@ breaks:
   - {fault: addon.resolver_stopped}
 allow: [network.open_path]
 finds:
+  workload.down: [m1] # the two broken applications of a team
   network.packets_lost: [w1]
   addon.dns_forwarders_failing: [m1]
 follows: [node.large_packets_lost, node.node_port_closed]
@@ -19,6 +20,7 @@ evidence:
 steps:
   packet_path: [w1]
 leaves:
+  workload.down: [m1]
   addon.dns_forwarders_failing: [m1]
 failing: [outside_names]
 shows: ['above 1,400 bytes']

@@ -9,6 +9,7 @@ settle: 75
 allow: [repair.apply=stalled_restart]
 finds:
   node.pods_pending: [m1]
+follows: [workload.down]
 steps:
   stalled_restart: [m1]
 undo: false # a restart leaves nothing to undo

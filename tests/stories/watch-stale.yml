@@ -9,6 +9,7 @@ settle: 75 # then a client that had only lost its connection is back
 finds:
   node.cache_outdated: [m1, w1]
   addon.proxy_outdated: [m1, w1]
+follows: [workload.down]
 evidence:
   node.cache_outdated: "etcd was restored"
   addon.proxy_outdated: "which the API has not"

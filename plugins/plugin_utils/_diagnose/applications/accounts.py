@@ -59,11 +59,15 @@ class Account:
     is_deadlocked: bool = False
     # How grave it is that no pod is ready, whatever the cause. None if one is, or if the pod only comes or goes.
     standstill: Severity | None = None
+    # NAMESPACE/NAME of a claim for whose volume the pod has waited for a while.
+    unbound_claim: str = ""
 
     @property
     def severity(self) -> Severity | None:
         """Return the severity of the workload's finding if it is not required, or None if it gets none."""
-        return "critical" if self.is_finding else self.standstill
+        if self.is_finding:
+            return "critical"
+        return self.standstill or ("warning" if self.unbound_claim else None)
 
     @property
     def is_finding(self) -> bool:
@@ -210,7 +214,12 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
     if suspect and not _needs_no_proof(account, failure, cluster):
         return replace(account, suspect=suspect)
-    return account if suspect or account.is_finding else replace(account, own_fault=own_fault_proof(failure, cluster))
+    if suspect or account.is_finding:
+        return account
+    proof = own_fault_proof(failure, cluster)
+    if account.workload.kind == "Pod":
+        proof = proof.replace("its template was written", "it was created")
+    return replace(account, own_fault=proof)
 
 
 def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severity | None:
@@ -315,12 +324,21 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         pod.node if is_faulty else "",
         evidence,
         doubt,
+        unbound_claim=_unbound_claim(pod, facts, cluster),
         lacks_peer=waiting_for_peer(pod, workload, facts) if has_started(pod) else "",
         is_deadlocked=is_deadlocked(pod, workload, failure, facts, int(cluster.now.timestamp())),
     )
     if failure.since == pod.unready_since < pod.noticed:  # unready for want of a report, which proves no older failure
         failure = replace(failure, since=pod.noticed)
     return _judged(account, failure, cluster)
+
+
+def _unbound_claim(pod: Pod, facts: Applications, cluster: Cluster) -> str:
+    """Return the claim that keeps the pod from being scheduled, or "". A claim may also wait for its pod's node."""
+    has_other_reason = pod.message and not re.search(r"unbound|VolumeBinding", pod.message)
+    if pod.node or has_other_reason or pod.created > cluster.now.timestamp() - _QUIET_START:
+        return ""
+    return next((name for name in pod.claims if (claim := facts.claims.get(name)) and claim.phase == "Pending"), "")
 
 
 def _failure(pod: Pod, since: int, workload: Workload, facts: Applications) -> Failure:

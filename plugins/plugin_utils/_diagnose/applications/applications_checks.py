@@ -68,7 +68,7 @@ _REMOVED = 60  # seconds after its grace period in which a deleted pod goes
 def _down(__: Node, cluster: Cluster) -> Iterator[Verdict]:
     """A [workload](applications.md) has no ready pod, or lacks one while nothing proves that an outage is not the
     cause. Or the first pod of a StatefulSet runs without the peer that is only created after it. A warning if the
-    workload is still starting, or has never worked with its template.
+    workload is still starting, has never worked with its template, or only lacks the volume of a further pod.
 
     Repair: repair its cause; a recovery waits while it makes progress. Otherwise reported with its last error.
 
@@ -193,7 +193,8 @@ def _about_others(account: Account, cluster: Cluster) -> Iterator[str]:
         return
     if any(wait.server for wait in lacking):
         yield f"{name}: these workloads wait for each other, so one of them has to start without the other"
-    if account.pod is not None and account.pod.secrets and search(account.error.text, "file_missing"):
+    lacks_file = account.error.is_logged and search(account.error.text, "file_missing")
+    if account.pod is not None and account.pod.secrets and lacks_file:
         yield f"{account.pod.name}: the file may be a key that the Secret {briefly(account.pod.secrets)} lacks"
     if account.pod is not None and account.error.ending:
         yield from (f"{account.pod.name}: {path.line}" for path in data_paths(account.pod, cluster))

@@ -111,6 +111,11 @@ def _of_kubernetes(account: Account, cluster: Cluster) -> Iterator[Wait]:
     text = account.error.text
     if _lacks_server(text):
         yield from _among(_servers_in(text), text, account, cluster)
+    claim = cluster.applications.claims.get(account.unbound_claim) if cluster.applications else None
+    if claim is not None and claim.uid:  # a provisioner names the volume by that UID, and so the pod that makes it
+        for server in _servers(cluster).values():
+            if claim.uid in server.workload.name:
+                yield Wait(server, f"{title_of(server.workload)} is to make its volume, and does not run")
 
 
 def _of_program(account: Account, cluster: Cluster) -> Iterator[Wait]:

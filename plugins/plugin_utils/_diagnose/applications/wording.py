@@ -48,6 +48,8 @@ def state_of(account: Account, cluster: Cluster, *, with_peers: bool = False) ->
         is_short = workload.ready + len(workload.unready_on) < workload.wanted
         lack = "pods are not created" if is_short else "its pods do not count as ready yet"
         return lack if workload.is_examined else "its pods were not read"
+    if account.unbound_claim:
+        return f"not scheduled, and its claim {account.unbound_claim} has no volume"
     if not pod.node:
         return "not scheduled"
     if pod.node in silent_nodes(cluster):

@@ -234,6 +234,7 @@ class Claim:
     # The name of its PersistentVolume.
     volume: str = ""
     created: int = 0
+    uid: str = field(default="", metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)

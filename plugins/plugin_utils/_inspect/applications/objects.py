@@ -206,7 +206,8 @@ def _last_seen(event: ApiObject) -> int:
 def claim_of(whole: ApiObject) -> Claim:
     """Return the facts of a PersistentVolumeClaim."""
     created = epoch(whole["metadata"].get("creationTimestamp"))
-    return Claim(dig(whole, "status", "phase") or "", whole["spec"].get("volumeName", ""), created)
+    uid = whole["metadata"].get("uid", "")
+    return Claim(dig(whole, "status", "phase") or "", whole["spec"].get("volumeName", ""), created, uid)
 
 
 def volume_of(whole: ApiObject) -> Volume:

@@ -143,6 +143,40 @@ def test_a_pull_that_fails_after_a_boot_is_no_crash_and_explains_the_webhook(why
     assert "cannot pull its image on w1" in down.evidence[0]
 
 
+def without_volume(message="", created=80):
+    site = Site()
+    about = {"uid": "3864-19c5"}
+    site.add("persistentvolumeclaims", "orders/db-2", metadata=about, spec={}, status={"phase": "Pending"})
+    pod = {"node": "", "status": "Pending", "phase": "Pending", "unready": created, "created": created}
+    pod["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "db-2"}}]
+    pod["state"] = {"reason": "Unschedulable", "message": message} if message else {}
+    return site.workload("StatefulSet", "orders/db", {}, pod)
+
+
+@pytest.mark.parametrize(
+    ("message", "created", "is_named"),
+    [
+        ("", 80, True),
+        ("pod has unbound immediate PersistentVolumeClaims", HOUR, True),
+        ("3 Insufficient cpu", 80, False),
+        ("", 20, False),
+    ],
+)
+def test_a_replica_whose_claim_gets_no_volume_is_a_warning(message, created, is_named):
+    findings = diagnosed(without_volume(message, created).read()).findings
+    said = [(finding.severity, "its claim orders/db-2 has no volume" in finding.evidence[0]) for finding in findings]
+    assert said == [("warning", True)] * is_named
+
+
+def test_the_pod_that_is_to_make_the_volume_is_the_cause():
+    helper = waiting("ImagePullBackOff", 80, 'Back-off pulling image "busybox:1.37"') | {"created": 80}
+    cluster = without_volume().pod("storage/create-pvc-3864-19c5", policy="Never", **helper).read()
+    cause, victim = diagnosed(cluster).findings
+    assert cause.summary.endswith('"busybox:1.37"')
+    assert (victim.object, victim.cause_object) == ("statefulset/orders/db", cause.object)
+    assert "it has failed since it was created" in screen(cluster)
+
+
 def dump(line, succeeded, schedule="* * * * *"):
     site = Site().workload("Deployment", "orders/web", {})
     site.add("persistentvolumeclaims", "orders/dumps", spec={"volumeName": "pv1"})
