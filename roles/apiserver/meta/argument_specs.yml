@@ -23,7 +23,8 @@ argument_specs:
           - The consents that you give.
           - 'These matter to the repairs of this entry point: C(apiserver.encryption_keys_lost), C(config.revert),
             C(etcd.key_delete), C(host.gone=HOST), C(kubelet.manifest_shadowed), C(node.end_maintenance), C(node.register),
-            C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes), C(volume.wrong_disk=HOST:VOLUME).'
+            C(node.restart_kubelet), C(pki.loaded_before_renewal), C(repair.apply=apiserver_probes), C(upgrade.put_back),
+            C(volume.wrong_disk=HOST:VOLUME).'
         type: list
         elements: str
       kuberevive_accept:
@@ -121,6 +122,7 @@ argument_specs:
       kuberevive_allow:
         description:
           - The consents that you give.
+          - 'These matter to the repairs of this entry point: C(upgrade.finish), C(upgrade.go_back).'
         type: list
         elements: str
       kuberevive_accept:

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # Reports the versions of the node's programs, and kubeadm's directories. With KR_ARG_ASKS_API, also the versions in
-# kubeadm-config and in the images of the add-ons. Changes nothing.
+# kubeadm-config and in the images of the add-ons. KR_ARG_DATA_DIR is etcd's, if known. Changes nothing.
 # Needs: api.sh etcd_files.sh fields.sh programs.sh
-# Requires: admin_conf asks_api conf_dir etcd_database is_master
+# Requires: admin_conf asks_api conf_dir data_dir is_master
 # shellcheck disable=SC2034 # for lib.sh
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_NOW=$(date +%s)
@@ -41,6 +41,14 @@ kr_upgrade_directories() (
     done
   done
 )
+
+# kr_saved_data_dir: print the data directory that kubeadm's last backup of etcd's manifest names, or the usual one.
+kr_saved_data_dir() {
+  local directory
+  for ETCD_MANIFEST in "$KR_ARG_CONF_DIR"/tmp/kubeadm-backup-manifests*/etcd.yaml; do :; done
+  directory=$(sed -n 's/^ *- --data-dir=//p' "$ETCD_MANIFEST" 2>/dev/null)
+  if [ -n "$directory" ]; then kr_etcd_places "$directory" "" | head -n 1; else echo /var/lib/etcd; fi
+}
 
 # kr_etcd_data_version FILE: print the cluster version and the storage version of a database of etcd. Their buckets are
 # so small that they are stored in the list of buckets.
@@ -91,8 +99,11 @@ kr_running_version kubelet
 kr_kubelet=$(kr_program_at kubelet) && kr_value kubelet "$(kr_version_of "$kr_kubelet")"
 if [ -n "$KR_ARG_IS_MASTER" ]; then
   for kr_name in etcd kube-apiserver kube-controller-manager kube-scheduler; do kr_running_version "$kr_name"; done
-  [ ! -f "$KR_ARG_ETCD_DATABASE" ] || kr_value etcd_data "$(kr_etcd_data_version "$KR_ARG_ETCD_DATABASE")"
+  kr_database=${KR_ARG_DATA_DIR:-$(kr_saved_data_dir)}/member/snap/db
+  [ ! -f "$kr_database" ] || kr_value etcd_data "$(kr_etcd_data_version "$kr_database")"
   kr_upgrade_directories
+  # A node that is a container has the uptime of its host, but a first process of its own.
+  ! kr_newest 1 || kr_value boot_age "$((KR_NOW - KR_SINCE))"
   for kr_log in /var/lib/kuberevive/*/kubeadm-upgrade-*.log; do
     [ ! -e "$kr_log" ] || echo "finishing ${kr_log##*/kubeadm-upgrade-}"
   done
