@@ -181,8 +181,10 @@ TERMS = {
         stays="etcd is not restored",
     ),
     "etcd.pods_unseen": Terms(
-        does="restore etcd although the listed pods may have moved to a node that cannot be inspected",
-        risks=("if the pods still run there, two pods write to one volume and destroy its data",),
+        does="restore etcd although the listed pods may run on a node that cannot be inspected",
+        risks=(
+            "if the pods still run there, two pods write to one volume and destroy its data, or are both primaries",
+        ),
         needs=("certainty that this node is off",),
         stays="etcd is not restored",
     ),

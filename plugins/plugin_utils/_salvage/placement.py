@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
+from typing import NamedTuple
 
 from .._inspect.etcd.placed import Placed, StoredClaim, StoredPod, StoredSet, StoredVolume
-from .._inspect.pods.roles import names_a_primary
+from .._inspect.pods.roles import primaries_among
 from .cipher import Keys, NoKey
 from .objects import kind_of, name_of
 from .salvage import newest
@@ -18,6 +19,14 @@ __all__ = ["placement"]
 
 _KINDS = ("pods", "persistentvolumeclaims", "persistentvolumes", "statefulsets")
 _MOST = 1 << 26  # bytes of values that are kept in memory
+
+
+class _Server(NamedTuple):
+    """A pod with a claim."""
+
+    uid: str
+    label_values: tuple[str, ...]
+    containers: tuple[str, ...]
 
 
 @dataclass
@@ -39,11 +48,12 @@ def placement(files: Files, keys: Keys) -> Placed:
     remains = newest(files, kept.see)
     wanted = {key: item.value for key, item in remains.state.items.items() if item.value and kind_of(key) in _KINDS}
     ended, unread = set[str](), list[str]()
+    servers: dict[str, _Server] = {}
 
     def add(values: Iterable[tuple[bytes, bytes]]) -> None:
         for key, value in (pair for pair in values if pair[0] in wanted):
             try:
-                _add(found, ended, kind_of(key), keys.open(key, value).plain)
+                _add(found, ended, servers, kind_of(key), keys.open(key, value).plain)
             except (NoKey, ValueError):
                 unread.append(name_of(key))
 
@@ -59,10 +69,12 @@ def placement(files: Files, keys: Keys) -> Placed:
         read()
     if unread:
         return Placed(f"{unread[0]} cannot be decrypted, or is not protobuf")
-    return replace(found, ended=tuple(sorted(ended)))
+    labelled = primaries_among({name: server.label_values for name, server in servers.items()})
+    primaries = {server.uid: server.containers for name, server in servers.items() if name in labelled}
+    return replace(found, ended=tuple(sorted(ended)), primaries=primaries)
 
 
-def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
+def _add(found: Placed, ended: set[str], servers: dict[str, _Server], kind: str, data: bytes) -> None:
     """Add one object. The numbers are those of the fields in the API's generated.proto."""
 
     def at(span: Span, *path: int) -> Span:
@@ -92,9 +104,9 @@ def _add(found: Placed, ended: set[str], kind: str, data: bytes) -> None:
         found.pods[uid] = StoredPod(name, text(spec, 10), claims, inline, host_paths)
         if claims:
             found.graces[name] = number(parse_message(data, spec), 4)
-        if claims and names_a_primary(text(label, 2) for label in repeated(metadata, 11)):
-            containers = (text(container, 8) for container in repeated(at(whole, 3), 8))
-            found.primaries[uid] = tuple(container.rpartition("/")[2] for container in containers)
+            label_values = tuple(text(label, 2) for label in repeated(metadata, 11))
+            containers = tuple(text(container, 8).rpartition("/")[2] for container in repeated(at(whole, 3), 8))
+            servers[name] = _Server(uid, label_values, containers)
     elif kind == "persistentvolumeclaims":
         found.claims[name] = StoredClaim(uid, text(spec, 3))
     elif kind == "persistentvolumes":

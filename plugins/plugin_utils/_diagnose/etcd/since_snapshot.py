@@ -13,7 +13,7 @@ from ...model import Cluster, Node, once
 from ..common.enumerations import briefly
 from ..common.node_gates import is_gone
 from ..views.leases import names_of
-from .primaries import Primary, line_of, primaries_of
+from .primaries import Primary, lines_about, primaries_of
 
 __all__ = ["Changes", "EmptyClaim", "NewPod", "changes_since", "lines_of"]
 
@@ -92,7 +92,10 @@ def changes_since(cluster: Cluster, host: str, path: str) -> Changes | None:
     missing = tuple(_missing(placed, seen, pods)) if unseen else ()
     running = {node.name: node.running for node in seen if node.running is not None}
     gone = {name for node in (*cluster.nodes, *cluster.unseen) if is_gone(node, cluster) for name in names_of(node)}
-    primaries = tuple(primaries_of(placed, running, gone))
+    # A host that cannot be inspected may have any name in the cluster.
+    accounted = {"", *gone, *(name for node in seen for name in names_of(node))}
+    unseen_nodes = {pod.node for pod in placed.pods.values()} - accounted if unseen else set()
+    primaries = tuple(primaries_of(placed, running, gone, unseen_nodes))
     return Changes("", tuple(pods), tuple(claims.values()), unseen, missing, primaries, placed.graces)
 
 
@@ -148,7 +151,8 @@ def lines_of(changes: Changes) -> Iterator[str]:
         when = "" if claim.is_started else " once its pod is wanted again"
         yield f"the claim {claim.name} {fate}{when}; its data is now on {briefly(claim.pod.unknown)}"
     yield from (f"{pod} has left its node, and may still run on {briefly(changes.unseen)}" for pod in changes.missing)
-    yield from map(line_of, changes.primaries)
+    for primary in changes.primaries:
+        yield from lines_about(primary)
     named = {claim.pod for claim in changes.claims}
     for pod in (pod for pod in changes.pods if pod.unknown and pod not in named):
         yield (

@@ -2,16 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
-__all__ = ["family_of", "names_a_primary"]
+__all__ = ["family_of", "primaries_among"]
 
 _PRIMARY = ("primary", "master", "leader")
 
 
-def names_a_primary(label_values: Iterable[str]) -> bool:
-    """Tell whether a pod's labels call it the server that takes the writes. Each operator has its own key for that."""
-    return any(value.lower() in _PRIMARY for value in label_values)
+def primaries_among(label_values: Mapping[str, Iterable[str]]) -> set[str]:
+    """Return the names of the pods whose labels call them the server that takes the writes.
+
+    Each operator has its own key for that. A value that all servers have, such as the branch "master", is no role.
+    """
+    counts = {name: sum(value.lower() in _PRIMARY for value in values) for name, values in label_values.items()}
+    families: dict[str, list[int]] = {}
+    for name, count in counts.items():
+        families.setdefault(family_of(name) or name, []).append(count)
+    shared = {family: min(own) for family, own in families.items() if len(own) > 1}
+    return {name for name, count in counts.items() if count > shared.get(family_of(name), 0)}
 
 
 def family_of(name: str) -> str:

@@ -13,7 +13,7 @@ from ..._actions.step_base import StepBase
 from ..._inspect.applications.owners import of_replica_sets
 from ..._inspect.applications.tables import LOOSE_SETS, named, rows_of
 from ..._inspect.lists import Listed, read_lists, why_unread
-from ..._inspect.pods.roles import names_a_primary
+from ..._inspect.pods.roles import primaries_among
 from ..._inspect.shutdown import Ran
 from ..._repair.clients.api_access import asking_args
 from .survey import inspected
@@ -89,6 +89,7 @@ def pod_facts_in(text: str) -> PodFacts | None:
     if pods.why:
         return None
     facts = PodFacts()
+    servers = {}
     for pod in _rows(pods):
         uid = pod["uid"][0]
         facts.controllers[uid] = "/".join((*pod.get("kind", ()), *pod.get("controller", ())))
@@ -96,11 +97,13 @@ def pod_facts_in(text: str) -> PodFacts | None:
             facts.api_versions[uid] = pod["api_version"][0]
         if "sidecar" in pod:
             facts.sidecars[uid] = tuple(pod["sidecar"])
-        if "claim" in pod and names_a_primary(pod.get("label", ())):
-            facts.primaries.add(uid)
+        if "claim" in pod:
+            servers["/".join((*pod["namespace"], *pod["name"]))] = pod
         if "host_network" not in pod:
             for address in pod.get("address", ()):  # a pod that has ended keeps its address
                 facts.behind[address] = (*facts.behind.get(address, ()), uid)
+    labelled = primaries_among({name: pod.get("label", ()) for name, pod in servers.items()})
+    facts.primaries.update(servers[name]["uid"][0] for name in labelled)
     backends = {(*row["namespace"], *row["name"]): row.get("uid", ()) for row in _rows(endpoints)}
     for service in _rows(services):
         uids = backends.get((*service["namespace"], *service["name"]), ())

@@ -14,7 +14,8 @@ kr_off_list() {
 kr_off_list /api/v1/pods 'uid=metadata.uid address=status.podIPs.*.ip host_network=spec.hostNetwork
   kind=metadata.ownerReferences.*.kind?controller=true controller=metadata.ownerReferences.*.name?controller=true
   api_version=metadata.ownerReferences.*.apiVersion?controller=true
-  label=metadata.labels claim=spec.volumes.*.persistentVolumeClaim.claimName
+  namespace=metadata.namespace name=metadata.name label=metadata.labels
+  claim=spec.volumes.*.persistentVolumeClaim.claimName
   sidecar=spec.initContainers.*.name?restartPolicy=Always'
 kr_off_list /api/v1/services 'namespace=metadata.namespace name=metadata.name address=spec.clusterIP
   address=spec.clusterIPs address=spec.externalIPs address=status.loadBalancer.ingress.*.ip'

@@ -94,7 +94,10 @@ def turns(
         found[uid] = _earliest(pod, uid in users, named, of_drivers, last)
     earliest = {uid: turn for uid, turn in found.items() if isinstance(turn, int)}
     for replica, primary in _replicas(pods, facts):
-        users.setdefault(replica, set()).add(primary)
+        # The order of the storage counts for more. Once the steps are fixed, the storage cannot move to a later round.
+        is_storage_fixed = last_round is not None and bool(pods[replica].remote)
+        if not is_storage_fixed and replica not in _dependents([primary], users):
+            users.setdefault(replica, set()).add(primary)
     # A FUSE mount does not tell who stores its data. So any pod may do that, unless it depends on such a mount itself.
     on_fuse = {uid for uid in earliest if any(map(_hides_server, pods[uid].remote))}
     rounds = _rounds(earliest, users)

@@ -96,6 +96,25 @@ def test_the_replicas_of_a_database_stop_after_its_primary_and_before_their_stor
     assert later == {"0-db-1": 1, "0-db-13": 1, "0-share": 2}
 
 
+@pytest.mark.parametrize(("volume", "last_round"), [(_LONGHORN, 0), (_RBD, 0), ("nfs4", 1), ("nfs4", 2)])
+def test_a_replica_that_joins_late_does_not_stop_together_with_its_storage(volume, last_round):
+    surveys = (pod("db-1", volume), pod("db-2", volume), _SHARE, _ENGINE)
+    assert turns(surveys, PodFacts(primaries={"0-db-1"}), (), (), last_round)["0-db-2"] == 0
+
+
+def test_a_replica_stops_before_a_primary_that_provides_its_volume():
+    surveys = (pod("files-0", _LONGHORN, ports=(2049,)), pod("files-1", "nfs4"), pod("web", "nfs4"))
+    assert turns(surveys, PodFacts(primaries={"0-files-0"}), (), ()) == {"0-files-0": 1, "0-files-1": 0, "0-web": 0}
+
+
+def test_a_label_that_all_servers_have_does_not_hide_the_primary():
+    rows = (
+        f"row uid={uid}&namespace=shop&name={uid}&claim=data&label=master&label={role}"
+        for uid, role in (("db-1", "primary"), ("db-2", "replica"))
+    )
+    assert pod_facts_in("\n".join((*rows, *["@code=200"] * 3))).primaries == {"db-1"}
+
+
 def test_servers_that_all_have_the_label_of_a_primary_stop_together():
     found = turns((pod("index-0"), pod("index-1")), PodFacts(primaries={"0-index-0", "0-index-1"}), (), ())
     assert set(found.values()) == {0}
@@ -160,7 +179,13 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
     lists = {
         "pods": [
             {
-                "metadata": {"uid": "0-a", "ownerReferences": owners, "labels": {"app": "pg", "a.io/role": "primary"}},
+                "metadata": {
+                    "uid": "0-a",
+                    "namespace": "shop",
+                    "name": "pg-1",
+                    "ownerReferences": owners,
+                    "labels": {"app": "pg", "a.io/role": "primary"},
+                },
                 "spec": {"initContainers": starters, "volumes": [{"persistentVolumeClaim": {"claimName": "pg-1"}}]},
                 "status": {"podIPs": [{"ip": "10.244.0.5"}]},
             },

@@ -296,7 +296,8 @@ Before a restore from a file, the pods and volumes of the nodes are compared wit
 gives to another pod are stopped first, with their kubelets. A claim that would get an empty volume needs the consent
 C(etcd.claims_emptied), and a pod that may have moved to a node that cannot be inspected C(etcd.pods_unseen).
 If the file labels a pod as a primary that has restarted since, the other servers of its database are stopped first,
-too. If that pod does not run while they do, the restore needs C(etcd.primary_outdated).
+too. If that pod does not run while they do, the restore needs C(etcd.primary_outdated). If one of them is
+on a node that cannot be inspected, it needs C(etcd.pods_unseen).
 
 Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
 

@@ -40,9 +40,10 @@ def dangers(changes: Changes, cluster: Cluster) -> dict[str, list[str]]:
     found = {}
     if claims and _EMPTIED not in cluster.allow:
         found[_EMPTIED] = claims
-    if changes.missing and _UNSEEN not in cluster.allow:
-        found[_UNSEEN] = [*changes.missing, *changes.unseen]
-    outdated = [primary.name for primary in changes.primaries if not primary.is_running]
+    hidden = [*changes.missing, *(name for primary in changes.primaries for name in primary.unseen)]
+    if hidden and _UNSEEN not in cluster.allow:
+        found[_UNSEEN] = [*hidden, *changes.unseen]
+    outdated = [primary.name for primary in changes.primaries if primary.peers and not primary.is_running]
     if outdated and _OUTDATED not in cluster.allow:
         found[_OUTDATED] = outdated
     return found
@@ -53,6 +54,9 @@ def rivals_of(changes: Changes, cluster: Cluster) -> Rivals:
     found: Rivals = {}
     peers = [peer for primary in changes.primaries if not primary.is_undisturbed for peer in primary.peers]
     rivals = [*peers, *(Peer(pod.host, pod.uid, pod.name) for pod in changes.pods if pod.is_rival)]
+    # A server that is newer than the snapshot needs as long to stop as the others of its database.
+    graces = {peer.name: changes.graces.get(primary.name, 0) for primary in changes.primaries for peer in primary.peers}
+    graces.update(changes.graces)
     for host, name in {pod.host: pod.name for pod in rivals}.items():
         node, why = cluster.node(host), f"{name} must be stopped on {host} before the restore, but"
         if node.outside:
@@ -62,7 +66,7 @@ def rivals_of(changes: Changes, cluster: Cluster) -> Rivals:
                 raise Refuse(f"{why} the kubelet could not start again: {lack.problem}", later=True)
         kind, socket = (node.runtime.kind, node.runtime.socket) if node.runtime is not None else ("", "")
         own = [pod for pod in dict.fromkeys(rivals) if pod.host == host]
-        grace = max(_LEAST_GRACE, *(changes.graces.get(pod.name, 0) for pod in own))
+        grace = max(_LEAST_GRACE, *(graces.get(pod.name, 0) for pod in own))
         found[host] = {
             "runtime": kind,
             "socket": socket,

@@ -170,11 +170,11 @@ def test_a_writer_that_may_have_moved_to_an_unreachable_node_needs_a_consent(pod
     assert list(dangers(changes, cluster)) == ["etcd.pods_unseen"] * asks
 
 
-def server(name, on, role, claim="data"):
+def server(name, on, role, claim="data", app="db"):
     """A pod of a database with a grace period of half an hour, whose container has the ID first-NAME."""
     volumes = coded(1, text(1, "data") + coded(2, coded(10, text(1, claim)))) if claim else b""
     status = text(1, "Running") + coded(8, text(8, f"containerd://first-{name}"))
-    labels = coded(11, text(1, "app") + text(2, "db")) + coded(11, text(1, "some.io/role") + text(2, role))
+    labels = coded(11, text(1, "app") + text(2, app)) + coded(11, text(1, "some.io/role") + text(2, role))
     return stored("pods", f"shop/{name}", volumes + coded(4, 1800) + text(10, on), status=status, labels=labels)
 
 
@@ -195,6 +195,7 @@ def test_a_server_that_may_have_become_the_primary_is_stopped_and_the_earlier_pr
     ((host, args),) = rivals_of(changes, cluster).items()
     assert (host, args["uids"], args["first"], args["grace"]) == ("w2", ["old-db-2"], ["old-db-2"], 240)
     assert "makes shop/db-1 the primary, and it has restarted since" in next(lines_of(changes))
+    assert "may take no writes until etcd is back" in next(lines_of(changes))
     assert dangers(changes, cluster) == {}
 
 
@@ -203,6 +204,7 @@ def test_no_replica_is_stopped_while_the_primary_has_its_containers_of_the_snaps
     changes, cluster = compared(pair(), first, w2=[SECOND])
     assert (rivals_of(changes, cluster), dangers(changes, cluster)) == ({}, {})
     assert "shop/db-2 will not be stopped" in next(lines_of(changes))
+    assert "switch back first" in next(lines_of(changes))
 
 
 @pytest.mark.parametrize(
@@ -224,6 +226,41 @@ def test_the_successor_of_a_single_master_is_no_other_server():
 
 def test_a_server_that_the_snapshot_lacks_may_be_the_primary_too():
     assert stopped_first(*compared(pair(), w1=[FIRST], w2=[runs("db-3", LATER)])) == {"w2": ["new-db-3"]}
+
+
+def test_a_server_that_the_snapshot_lacks_gets_the_grace_period_of_its_primary():
+    rivals = rivals_of(*compared(pair(), w1=[FIRST], w2=[runs("db-3", LATER)]))
+    assert rivals["w2"]["grace"] == 240
+
+
+@pytest.mark.parametrize("app", ["primary", "master", "Leader"])
+def test_a_label_that_all_servers_have_does_not_hide_the_primary(app):
+    objects = server("db-1", "w1", "primary", app=app), server("db-2", "w2", "replica", app=app)
+    assert stopped_first(*compared(objects, w1=[FIRST], w2=[SECOND])) == {"w2": ["old-db-2"]}
+
+
+def test_a_set_of_equal_masters_that_has_grown_is_not_stopped():
+    objects = server("db-1", "w1", "master"), server("db-2", "w2", "master")
+    changes, cluster = compared(objects, w1=[], w2=[SECOND, runs("db-3")])
+    assert (rivals_of(changes, cluster), dangers(changes, cluster)) == ({}, {})
+
+
+@pytest.mark.parametrize(
+    ("first", "allow", "asks"),
+    [
+        (Running(pods=(FIRST,)), (), True),
+        (Running(pods=(FIRST._replace(is_running=False),)), (), True),
+        (Running(unread="no answer"), (), True),
+        (Running(pods=(FIRST,)), ("etcd.pods_unseen",), False),
+        (Running(pods=(FIRST,)), ("host.gone=w2",), False),
+        (Running(pods=(FIRST,), containers=("first-db-1",)), (), False),
+    ],
+)
+def test_a_possible_primary_on_a_node_that_cannot_be_inspected_needs_a_consent(first, allow, asks):
+    changes, cluster = compared(pair(), replace(node("w1"), running=first), replace(OFF, name="w2"), allow=allow)
+    assert list(dangers(changes, cluster)) == ["etcd.pods_unseen"] * asks
+    assert rivals_of(changes, cluster) == {}
+    assert not asks or "shop/db-2 may have that role now, and cannot be stopped" in next(lines_of(changes))
 
 
 def test_a_possible_primary_stops_before_its_replica_whose_pod_was_replaced():
