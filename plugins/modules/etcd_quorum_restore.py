@@ -35,6 +35,7 @@ description:
     consent C(etcd.claims_emptied), and a pod that may have moved to a node that cannot be inspected
     C(etcd.pods_unseen). If the file labels a pod as a primary that has restarted since, the other servers of its
     database are stopped first, too. If that pod does not run while they do, the restore needs C(etcd.primary_outdated).
+    If one of them is on a node that cannot be inspected, it needs C(etcd.pods_unseen).
   - Afterwards, M(kuberevive.cluster.etcd_member_replace) adds the other members again, one at a time.
   - Changes that only the other members had stored are lost, so it needs the consent C(etcd.quorum_restore=HOST) with
     the name of the surviving member, or C(etcd.snapshot_restore=HOST:PATH) with the snapshot. One with another CA or
