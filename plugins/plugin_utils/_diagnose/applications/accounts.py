@@ -13,6 +13,7 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
+from ..views.leases import heartbeats
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
 from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
@@ -300,6 +301,10 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         since = min(began.since, last) if last else began.since
         outage = f"the loss of {pod.node}" if not last or not _was_failing(pod) else ""
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
+    if lost := _lost_volume(pod, facts, cluster):
+        node, path = lost
+        error = LastError(f"its volume {path} is on {node}, which does not answer, and whose Node is deleted")
+        return Account(workload, pod, began.since, error, faulty_node=node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     failure = _failure(pod, since, workload, facts)
     if not _has_ended_by_itself(pod):
@@ -331,6 +336,21 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     if failure.since == pod.unready_since < pod.noticed:  # unready for want of a report, which proves no older failure
         failure = replace(failure, since=pod.noticed)
     return _judged(account, failure, cluster)
+
+
+def _lost_volume(pod: Pod, facts: Applications, cluster: Cluster) -> tuple[str, str] | None:
+    """Return the node and the path of an unscheduled pod's local volume, if that node is gone from the cluster."""
+    beats = heartbeats(cluster)
+    if pod.node or beats is None or not beats.listed:
+        return None
+    for claim in filter(None, map(facts.claims.get, pod.claims)):
+        volume = facts.volumes.get(claim.volume)
+        if volume is None or not volume.path or len(volume.nodes) != 1 or volume.nodes[0] in beats.nodes:
+            continue
+        host = host_of(volume.nodes[0], cluster)
+        if host is not None and not host.reachable:
+            return volume.nodes[0], volume.path
+    return None
 
 
 def _unbound_claim(pod: Pod, facts: Applications, cluster: Cluster) -> str:

@@ -120,6 +120,8 @@ def _certain(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     for node in (node for node in workload.unready_on if node in silent_nodes(cluster)):
         yield from (finding for finding in findings if finding.object == f"node/{node}")
         yield from _on(node, _OF_SILENCE, findings, cluster)
+    if pod is not None and not pod.node:  # its volume is on that node
+        yield from _on(account.faulty_node, _OF_SILENCE, findings, cluster)
     if pod is not None and pod.node and not any(c.running_since or c.waits.endswith("BackOff") for c in pod.containers):
         yield from _on(pod.node, _OF_A_NODE, findings, cluster)
     if webhook := webhook_in(account.error.text):

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 NO_PASSWORD = 'ERROR: database: pq: password authentication failed for user "app"'
 PROBE_FAILS = [("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 503", 3)]
@@ -175,6 +176,23 @@ def test_the_pod_that_is_to_make_the_volume_is_the_cause():
     assert cause.summary.endswith('"busybox:1.37"')
     assert (victim.object, victim.cause_object) == ("statefulset/orders/db", cause.object)
     assert "it has failed since it was created" in screen(cluster)
+
+
+@pytest.mark.parametrize(("place", "is_lost"), [("w2", True), ("w1", False), ("zone-a", False)])
+def test_a_replica_whose_volume_is_on_a_deleted_node_stands_below_that_node(place, is_lost):
+    site = Site()
+    site.add("persistentvolumeclaims", "orders/db-2", spec={"volumeName": "pv1"}, status={"phase": "Bound"})
+    affinity = {"required": {"nodeSelectorTerms": [{"matchExpressions": [{"values": [place]}]}]}}
+    site.add("persistentvolumes", "pv1", spec={"local": {"path": "/srv/db"}, "nodeAffinity": affinity})
+    pod = {"node": "", "status": "Pending", "phase": "Pending", "unready": 80, "created": 80}
+    pod["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "db-2"}}]
+    cluster = quiet_cluster()
+    for master in cluster.masters:
+        cluster = changed(cluster, master.name, "controllers", nodes_listed=True)
+    cluster = replace(cluster, nodes=(*cluster.nodes, Node("w2", ("workers",), reachable=False, why="no route")))
+    findings = diagnosed(site.workload("StatefulSet", "orders/db", {}, pod).read(cluster)).findings
+    said = [(found.cause, "its volume /srv/db is on w2" in found.summary) for found in findings if found.object]
+    assert said == [("host.unreachable@w2", True)] * is_lost
 
 
 def dump(line, succeeded, schedule="* * * * *"):
