@@ -13,6 +13,7 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
+from ..views.leases import heartbeats
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
 from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
@@ -59,11 +60,15 @@ class Account:
     is_deadlocked: bool = False
     # How grave it is that no pod is ready, whatever the cause. None if one is, or if the pod only comes or goes.
     standstill: Severity | None = None
+    # NAMESPACE/NAME of a claim for whose volume the pod has waited for a while.
+    unbound_claim: str = ""
 
     @property
     def severity(self) -> Severity | None:
         """Return the severity of the workload's finding if it is not required, or None if it gets none."""
-        return "critical" if self.is_finding else self.standstill
+        if self.is_finding:
+            return "critical"
+        return self.standstill or ("warning" if self.unbound_claim else None)
 
     @property
     def is_finding(self) -> bool:
@@ -210,7 +215,12 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     suspect = outage_not_ruled_out(failure, cluster, of_the_last_day=not account.workload.ready)
     if suspect and not _needs_no_proof(account, failure, cluster):
         return replace(account, suspect=suspect)
-    return account if suspect or account.is_finding else replace(account, own_fault=own_fault_proof(failure, cluster))
+    if suspect or account.is_finding:
+        return account
+    proof = own_fault_proof(failure, cluster)
+    if account.workload.kind == "Pod":
+        proof = proof.replace("its template was written", "it was created")
+    return replace(account, own_fault=proof)
 
 
 def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severity | None:
@@ -291,6 +301,10 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         since = min(began.since, last) if last else began.since
         outage = f"the loss of {pod.node}" if not last or not _was_failing(pod) else ""
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
+    if lost := _lost_volume(pod, facts, cluster):
+        node, path = lost
+        error = LastError(f"its volume {path} is on {node}, which does not answer, and whose Node is deleted")
+        return Account(workload, pod, began.since, error, faulty_node=node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     failure = _failure(pod, since, workload, facts)
     if not _has_ended_by_itself(pod):
@@ -315,12 +329,36 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         pod.node if is_faulty else "",
         evidence,
         doubt,
+        unbound_claim=_unbound_claim(pod, facts, cluster),
         lacks_peer=waiting_for_peer(pod, workload, facts) if has_started(pod) else "",
         is_deadlocked=is_deadlocked(pod, workload, failure, facts, int(cluster.now.timestamp())),
     )
     if failure.since == pod.unready_since < pod.noticed:  # unready for want of a report, which proves no older failure
         failure = replace(failure, since=pod.noticed)
     return _judged(account, failure, cluster)
+
+
+def _lost_volume(pod: Pod, facts: Applications, cluster: Cluster) -> tuple[str, str] | None:
+    """Return the node and the path of an unscheduled pod's local volume, if that node is gone from the cluster."""
+    beats = heartbeats(cluster)
+    if pod.node or beats is None or not beats.listed:
+        return None
+    for claim in filter(None, map(facts.claims.get, pod.claims)):
+        volume = facts.volumes.get(claim.volume)
+        if volume is None or not volume.path or len(volume.nodes) != 1 or volume.nodes[0] in beats.nodes:
+            continue
+        host = host_of(volume.nodes[0], cluster)
+        if host is not None and not host.reachable:
+            return volume.nodes[0], volume.path
+    return None
+
+
+def _unbound_claim(pod: Pod, facts: Applications, cluster: Cluster) -> str:
+    """Return the claim that keeps the pod from being scheduled, or "". A claim may also wait for its pod's node."""
+    has_other_reason = pod.message and not re.search(r"unbound|VolumeBinding", pod.message)
+    if pod.node or has_other_reason or pod.created > cluster.now.timestamp() - _QUIET_START:
+        return ""
+    return next((name for name in pod.claims if (claim := facts.claims.get(name)) and claim.phase == "Pending"), "")
 
 
 def _failure(pod: Pod, since: int, workload: Workload, facts: Applications) -> Failure:

@@ -16,6 +16,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Node
 
 NO_PASSWORD = 'ERROR: database: pq: password authentication failed for user "app"'
 PROBE_FAILS = [("Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 503", 3)]
@@ -141,6 +142,57 @@ def test_a_pull_that_fails_after_a_boot_is_no_crash_and_explains_the_webhook(why
     down, webhook = diagnosed(site.read(cluster)).findings
     assert (down.summary.endswith(why), down.settling, webhook.cause_object) == (True, False, down.object)
     assert "cannot pull its image on w1" in down.evidence[0]
+
+
+def without_volume(message="", created=80):
+    site = Site()
+    about = {"uid": "3864-19c5"}
+    site.add("persistentvolumeclaims", "orders/db-2", metadata=about, spec={}, status={"phase": "Pending"})
+    pod = {"node": "", "status": "Pending", "phase": "Pending", "unready": created, "created": created}
+    pod["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "db-2"}}]
+    pod["state"] = {"reason": "Unschedulable", "message": message} if message else {}
+    return site.workload("StatefulSet", "orders/db", {}, pod)
+
+
+@pytest.mark.parametrize(
+    ("message", "created", "is_named"),
+    [
+        ("", 80, True),
+        ("pod has unbound immediate PersistentVolumeClaims", HOUR, True),
+        ("3 Insufficient cpu", 80, False),
+        ("", 20, False),
+    ],
+)
+def test_a_replica_whose_claim_gets_no_volume_is_a_warning(message, created, is_named):
+    findings = diagnosed(without_volume(message, created).read()).findings
+    said = [(finding.severity, "its claim orders/db-2 has no volume" in finding.evidence[0]) for finding in findings]
+    assert said == [("warning", True)] * is_named
+
+
+def test_the_pod_that_is_to_make_the_volume_is_the_cause():
+    helper = waiting("ImagePullBackOff", 80, 'Back-off pulling image "busybox:1.37"') | {"created": 80}
+    cluster = without_volume().pod("storage/create-pvc-3864-19c5", policy="Never", **helper).read()
+    cause, victim = diagnosed(cluster).findings
+    assert cause.summary.endswith('"busybox:1.37"')
+    assert (victim.object, victim.cause_object) == ("statefulset/orders/db", cause.object)
+    assert "it has failed since it was created" in screen(cluster)
+
+
+@pytest.mark.parametrize(("place", "is_lost"), [("w2", True), ("w1", False), ("zone-a", False)])
+def test_a_replica_whose_volume_is_on_a_deleted_node_stands_below_that_node(place, is_lost):
+    site = Site()
+    site.add("persistentvolumeclaims", "orders/db-2", spec={"volumeName": "pv1"}, status={"phase": "Bound"})
+    affinity = {"required": {"nodeSelectorTerms": [{"matchExpressions": [{"values": [place]}]}]}}
+    site.add("persistentvolumes", "pv1", spec={"local": {"path": "/srv/db"}, "nodeAffinity": affinity})
+    pod = {"node": "", "status": "Pending", "phase": "Pending", "unready": 80, "created": 80}
+    pod["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "db-2"}}]
+    cluster = quiet_cluster()
+    for master in cluster.masters:
+        cluster = changed(cluster, master.name, "controllers", nodes_listed=True)
+    cluster = replace(cluster, nodes=(*cluster.nodes, Node("w2", ("workers",), reachable=False, why="no route")))
+    findings = diagnosed(site.workload("StatefulSet", "orders/db", {}, pod).read(cluster)).findings
+    said = [(found.cause, "its volume /srv/db is on w2" in found.summary) for found in findings if found.object]
+    assert said == [("host.unreachable@w2", True)] * is_lost
 
 
 def dump(line, succeeded, schedule="* * * * *"):
