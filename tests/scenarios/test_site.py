@@ -150,7 +150,7 @@ def test_a_switchover_is_no_finding(site, lab):
     before, primary = containers(lab), status_of(lab)["currentPrimary"]
     with kept_from(lab, primary, 5432):
         begin_switchover(lab)
-        assert_left_alone(site, "switchover", "db")
+        assert_left_alone(site, "switchover", "orders/db")
         assert not is_whole(lab), "the switchover was over before the last run"
     await_whole(lab)
     assert status_of(lab)["currentPrimary"] != primary
@@ -171,7 +171,7 @@ def test_a_rollout_is_no_finding(site, lab):
     before = containers(lab)
     roll_out(lab, start_seconds=900)
     try:
-        assert_left_alone(site, "rollout", "web")
+        assert_left_alone(site, "rollout", "orders/web")
         assert "Waiting for" in kubectl(lab, "rollout", "status", *_WEB, "--watch=false")
     finally:
         roll_out(lab, start_seconds=0)
