@@ -7,3 +7,4 @@ minor_changes:
 bugfixes:
   - "**Upgrades.** No repair is made while ``kubeadm upgrade`` runs, and ``kubelet.manifests_outdated`` is no longer reported between
     two nodes of an upgrade that goes well."
+  - "What a killed run has done is no longer reported by the next run on another cluster, but by the next one on its own."

@@ -14,7 +14,7 @@ from ansible.utils.display import Display
 
 from ..plugin_utils._actions.screen import show
 from ..plugin_utils._actions.site_inspection import load_site_checks, undefined_acceptances
-from ..plugin_utils._report.interrupted import left_behind
+from ..plugin_utils._report.interrupted import ADDRESSES, left_behind
 from ..plugin_utils._run.command_line import unknown_tags
 from ..plugin_utils._run.groups import groups_of, hosts_of, misspelt_groups, unknown_groups
 from ..plugin_utils._run.loaded_files import loaded_tags, misread
@@ -22,11 +22,17 @@ from ..plugin_utils._run.options import check_options
 from ..plugin_utils._run.preflight import outside, problems, strategy_problems, unreadable
 from ..plugin_utils._run.settings.host_variables import evaluated, of_the_play, raw_variables
 from ..plugin_utils._run.settings.places import moved, unexpanded
+from ..plugin_utils._run.store import RunStore
 from ..plugin_utils._run.task_results import rejection
 from ..plugin_utils._run.variables import VARIABLES, misspelt, misspelt_requirements, typed
 
 # A path may be a template of what only its own host or a later task knows.
 _CHECKED = tuple(name for name, kind in VARIABLES.items() if kind not in ("text", "checks"))
+
+
+def _address(host: str, given: dict[str, Any]) -> str:
+    """Return where the inventory has the host. A template is not evaluated: it may need what only the host knows."""
+    return f"{given.get('ansible_host', host)}:{given.get('ansible_port', '')}"
 
 
 class ActionModule(ActionBase):
@@ -64,7 +70,9 @@ class ActionModule(ActionBase):
             found += strategy_problems(str(C.DEFAULT_STRATEGY))
             found += load_site_checks(self._templar, variables, of_hosts)
             warnings += [*misspelt_groups(variables), *undefined_acceptances(self._templar, variables)]
-            show(left_behind())
+            addresses = [_address(host, given) for host, given in of_hosts.items()]
+            RunStore.of_this_run().put_note(ADDRESSES, addresses)
+            show(left_behind(addresses))
         for sentence in warnings:
             Display().warning(sentence)
         if found:

@@ -19,6 +19,7 @@ also:
   kubelet_backoff_reset: [m1]
   controller_backoff_reset: [m1]
 shows: ["The upgrade from v1.33.4 to v1.34.3 has finished the control plane"]
+undo: false # kubeadm changes files that no journal has
 prove:
   - at: m1
     sh: |

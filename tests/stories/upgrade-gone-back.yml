@@ -17,6 +17,7 @@ steps:
 also:
   kubelet_backoff_reset: [m1]
   controller_backoff_reset: [m1]
+undo: false # no manifest of the only control plane node is taken back
 prove:
   - at: m1
     sh: |

@@ -16,6 +16,7 @@ steps:
 also:
   kubelet_backoff_reset: [m1, m2, m3]
   controller_backoff_reset: [m1, m2, m3]
+undo: false # kubeadm changes files that no journal has
 prove:
   - {at: m2, sh: "[ $(grep -l 'image: .*:v1.34.3$' /etc/kubernetes/manifests/* | wc -l) = 3 ]"}
   - {at: m3, sh: "[ $(grep -l 'image: .*:v1.34.3$' /etc/kubernetes/manifests/* | wc -l) = 3 ]"}

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import platform
 import shutil
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from pathlib import Path
 
@@ -18,16 +18,21 @@ from .._run.store import RunStore, is_running, this_machine
 from .progress import event
 from .terminal import Line
 
-__all__ = ["left_behind", "remove_notes"]
+__all__ = ["ADDRESSES", "left_behind", "remove_notes"]
+
+ADDRESSES = "addresses"  # the note with the addresses of a run's hosts
 
 
-def left_behind() -> list[Line]:
-    """Return lines that describe earlier runs that were killed, and delete those runs' notes."""
+def left_behind(addresses: Collection[str] = ()) -> list[Line]:
+    """Return lines that describe earlier runs that were killed, and delete those runs' notes.
+
+    addresses: those of this run's hosts. The repairs of another cluster are left for the next run on that cluster.
+    """
     lines: list[Line] = []
     own = Path(constants.DEFAULT_LOCAL_TMP)
     for directory in sorted(own.parent.glob("ansible-local-*/kuberevive")):
         with suppress(OSError):
-            if directory.parent != own and _was_killed(directory):
+            if directory.parent != own and _was_killed(directory) and not _has_repaired_others(directory, addresses):
                 (directory / "machine").unlink()  # of several runs that start together, only one gets past this
                 lines += _recap(RunStore(directory))
                 shutil.rmtree(directory.parent)
@@ -52,6 +57,12 @@ def _was_killed(directory: Path) -> bool:
     if machine.partition("/")[0] != platform.node() or not process:
         return False
     return machine != this_machine() or not is_running(process)
+
+
+def _has_repaired_others(directory: Path, addresses: Collection[str]) -> bool:
+    store = RunStore(directory)
+    theirs = store.note(ADDRESSES)
+    return bool(theirs and addresses) and set(theirs).isdisjoint(addresses) and any(_recap(store))
 
 
 def _recap(store: RunStore) -> Iterator[Line]:

@@ -19,7 +19,7 @@ from ..views.static_pods import versions
 from .dropped_edits import KUBELET, Dropped, dropped, text_with
 from .hand_edits import Edit, version_of
 
-__all__ = ["Obstacle", "named_paths", "obstacles", "questions", "restorable"]
+__all__ = ["Obstacle", "named_paths", "obstacles", "questions", "questions_about", "restorable"]
 
 _PATH = re.compile(r"(?:^|[=,:])(/(?!/)[^=,:\s]+)")  # but no URL
 # The flags and settings whose files the program creates, or does without.
@@ -37,7 +37,7 @@ class Obstacle(NamedTuple):
 
 def questions(lost: Dropped) -> list[str]:
     """Return what the program must accept of the edits, each as "COMPONENT WORD"."""
-    return [question for edit in lost.edits for question in _questions(lost, edit)]
+    return [question for edit in lost.edits for question in questions_about(lost.component, edit)]
 
 
 def named_paths(lost: Dropped) -> list[str]:
@@ -67,19 +67,20 @@ def obstacles(cluster: Cluster, host: str, path: str) -> dict[str, Obstacle]:
     return found
 
 
-def _questions(lost: Dropped, edit: Edit) -> Iterator[str]:
+def questions_about(component: str, edit: Edit) -> Iterator[str]:
+    """Yield what the component must accept of this edit, each as "COMPONENT WORD"."""
     words: tuple[str, ...] = ()
     if edit.kind == "flag":
         words = edit.value or ()
     elif edit.kind == "item":
         words = (f"--feature-gates={edit.value}" if edit.path[0] == "feature-gates" else edit.value,)
-    elif _is_gate_of_kubelet(lost, edit):
+    elif _is_gate_of_kubelet(component, edit):
         words = (f"--feature-gates={edit.path[-1]}={str(edit.value).lower()}",)
-    return (f"{lost.component} {word}" for word in words if word.isprintable())
+    return (f"{component} {word}" for word in words if word.isprintable())
 
 
-def _is_gate_of_kubelet(lost: Dropped, edit: Edit) -> bool:
-    return lost.component == KUBELET and edit.path[0] in ("featureGates", "feature-gates")
+def _is_gate_of_kubelet(component: str, edit: Edit) -> bool:
+    return component == KUBELET and edit.path[0] in ("featureGates", "feature-gates")
 
 
 def _inner_paths(edit: Edit) -> list[str]:
@@ -106,7 +107,7 @@ def _needed(lost: Dropped, edit: Edit) -> list[str]:
 def _of_its_own(lost: Dropped, edit: Edit, node: Node, cluster: Cluster) -> Obstacle | None:
     accepted = node.dropped or Accepted()
     program = "the kubelet" if lost.component == KUBELET else lost.component
-    for question in _questions(lost, edit):
+    for question in questions_about(lost.component, edit):
         verdict = accepted.rejected.get(question)
         if verdict == "unknown":
             return Obstacle(f"{program} does not have it any more", is_obsolete=True)
@@ -118,7 +119,7 @@ def _of_its_own(lost: Dropped, edit: Edit, node: Node, cluster: Cluster) -> Obst
         return Obstacle("etcd has been started without it, so a change could lose data or split the cluster")
     if missing := [path for path in _needed(lost, edit) if path in accepted.missing]:
         return Obstacle(f"the node does not have {missing[0]}")
-    if _is_gate_of_kubelet(lost, edit) and _awaits_package(node, cluster):
+    if _is_gate_of_kubelet(lost.component, edit) and _awaits_package(node, cluster):
         return Obstacle("the new kubelet is not installed yet, and may reject the gate")
     if edit.name == "--encryption-provider-config" and not _decrypts_all(lost, edit, node, cluster):
         return Obstacle("its file is not proven to read all records that etcd has now")

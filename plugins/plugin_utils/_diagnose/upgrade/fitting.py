@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
+from ..._inspect.text.manifests import CONTROL_PLANE
 from ..._inspect.text.versions import numbers_of
-from ..._inspect.upgrade.upgrade import BACKUP, STAGED
+from ..._inspect.upgrade.upgrade import BACKUP, KUBELET_BACKUP, STAGED, Directory
 from ...model import Cluster, Node
 from ..views.static_pods import own_manifests, tag_of
 from .progress import KUBERNETES, Version, facts_about, image_tag, image_version, made_by_this_kubeadm, upgrade_of
@@ -54,7 +55,7 @@ def fitting_manifest(node: Node, cluster: Cluster, component: str) -> Fitting | 
     if upgrade is None or node.name not in upgrade.stopped or not saved:
         return None
     best = max(saved, key=lambda directory: image_version(directory.images[component]))
-    is_between_moves = any(component in directory.images for directory in made_by_this_kubeadm(node, STAGED)[:1])
+    is_between_moves = _is_between_moves(node, component, best)
     image = best.images[component]
     if component == "etcd":
         image = _etcd_image(node, image, may_have_run=not is_between_moves)
@@ -70,6 +71,17 @@ def with_image(text: str, old: str, new: str, component: str) -> str:
     if component == "etcd" and image_version(new) >= _REJECTS_EXPERIMENTAL_FLAGS:
         return re.sub(r"(?m)^ *- --experimental-.*\n", "", text)
     return text
+
+
+def _is_between_moves(node: Node, component: str, saved: Directory) -> bool:
+    """Tell whether the try that has saved this manifest got no further, and has the new one still prepared.
+
+    What an earlier try has prepared stays for ever, also after a later one has succeeded.
+    """
+    is_prepared = any(component in directory.images for directory in made_by_this_kubeadm(node, STAGED)[:1])
+    has_saved_later = any(name in saved.images for name in CONTROL_PLANE[CONTROL_PLANE.index(component) + 1 :])
+    has_ended = any(directory.age <= saved.age for directory in facts_about(node).named(KUBELET_BACKUP))
+    return is_prepared and not has_saved_later and not has_ended
 
 
 def _etcd_image(node: Node, old: str, *, may_have_run: bool) -> str:

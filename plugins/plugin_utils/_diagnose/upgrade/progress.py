@@ -12,11 +12,11 @@ from dataclasses import dataclass
 
 from ..._inspect.text.manifests import CONTROL_PLANE
 from ..._inspect.text.versions import numbers_of
-from ..._inspect.upgrade.upgrade import BACKUP, STAGED, Directory, UpgradeFacts
+from ..._inspect.upgrade.upgrade import BACKUP, KUBELET_BACKUP, STAGED, Directory, UpgradeFacts
 from ...model import Cluster, Node, once
 from ..views.leases import kubelet_version
 from ..views.static_pods import own_manifests, tag_of, versions
-from .signs import at_work
+from .signs import at_work_on_masters
 
 __all__ = [
     "FINISH",
@@ -39,6 +39,8 @@ KUBERNETES = CONTROL_PLANE[1:]
 Version = tuple[int, ...]
 _DAY = 86400
 _GIVEN_UP = 7 * _DAY  # a try that has left all manifests as they were is forgotten after this time
+_ADDONS_LAST = (1, 28)  # from here on, the last node upgrades the add-ons; before, `upgrade apply` did
+_BEFORE_ADDONS = "before the add-ons"
 
 
 @dataclass(frozen=True)
@@ -115,9 +117,9 @@ def upgrade_of(cluster: Cluster) -> Upgrade | None:
     waiting = [m for m in masters if m.name not in stopped and min(_levels(m).values(), default=target) < target]
     ages = {master.name: facts.directories[0].age for master in masters if (facts := facts_about(master)).directories}
     if ages and not stopped and not waiting and _has_old_proxy(masters, old):
-        stopped = {min(ages, key=ages.__getitem__): "before the add-ons"}
+        stopped = {min(ages, key=ages.__getitem__): _BEFORE_ADDONS}
     idle = min(ages.values()) if any(_has_begun(master, old, target) for master in masters) else None
-    if at_work(cluster):
+    if at_work_on_masters(cluster):
         return Upgrade(old, target, configured, {}, tuple(master.name for master in waiting), "", idle)
     why_left = f"kubeadm has stopped on {min(stopped)}" if stopped else _why_left(masters, cluster, target, idle)
     return Upgrade(old, target, configured, stopped, tuple(master.name for master in waiting), why_left, idle)
@@ -132,6 +134,8 @@ def next_command(node: Node, cluster: Cluster, upgrade: Upgrade) -> str:
     others = (master for master in cluster.masters if master.name != node.name)
     is_elsewhere_new = any(set(_levels(master).values()) == {upgrade.target} for master in others)
     is_applied = is_elsewhere_new and upgrade.configured in ((), upgrade.target)
+    if upgrade.stopped.get(node.name) == _BEFORE_ADDONS and upgrade.target < _ADDONS_LAST:
+        is_applied = False
     return f"kubeadm upgrade apply {tag_of(upgrade.target)}" if is_first and not is_applied else "kubeadm upgrade node"
 
 
@@ -215,16 +219,24 @@ def _step(node: Node, cluster: Cluster, target: Version, configured: Version) ->
 
 def _later_step(node: Node, cluster: Cluster, target: Version, configured: Version) -> str:
     """Return the step that a node with all new manifests lacks, or ""."""
+    facts = facts_about(node)
+    saved = facts.named(BACKUP)
+    if max(version for version in _in(saved) if version < target) < configured < target:
+        return ""  # the backups are of an earlier upgrade, and somebody has set the images since
     if () < configured < target:
         return "before it uploaded kubeadm-config"
     # An operator who has upgraded the kubelet has gone past this step, even if kubeadm was told to skip it.
     config = node.kubelet.config if node.kubelet is not None else None
     if config is None or node.host is None or numbers_of(kubelet_version(node, cluster)) >= target:
         return ""
-    saved = facts_about(node).named(BACKUP)
+    if not config.path.endswith("/kubelet/config.yaml"):  # kubeadm writes no other file
+        return ""
     last_move = min(directory.age for directory in saved if min(_in([directory]), default=target) < target)
     is_written = node.host.node_time - config.mtime <= last_move + 2  # both ages are whole seconds
-    return "" if is_written else "after the manifests, before the kubelet's configuration"
+    # kubeadm writes the file right after it has saved it. An operator may then move the earlier file back.
+    is_saved = any(directory.age <= last_move for directory in facts.named(KUBELET_BACKUP))
+    is_over = last_move > _DAY or image_version(facts.addons.get("kube-proxy", "")) == target
+    return "" if is_written or (is_saved and is_over) else "after the manifests, before the kubelet's configuration"
 
 
 def _has_old_proxy(masters: Iterable[Node], old: Version) -> bool:
@@ -235,7 +247,7 @@ def _has_old_proxy(masters: Iterable[Node], old: Version) -> bool:
 def _why_left(masters: list[Node], cluster: Cluster, target: Version, idle: int | None) -> str:
     """Return why the upgrade is not just between two nodes, or "".
 
-    A kubeadm that ends in its first or last lines leaves no trace, so only these circumstances tell.
+    A kubeadm that ends in its first or last lines leaves no trace, so only these circumstances, or the operator, tell.
     """
     if idle is None:
         return "" if any(facts_about(master).unread for master in masters) else "no upgrade of kubeadm is under way"
@@ -249,4 +261,4 @@ def _why_left(masters: list[Node], cluster: Cluster, target: Version, idle: int 
         facts = facts_about(master)
         if is_midway and 0 < facts.boot_age < min(idle, facts.kubeadm_age):
             return f"{master.name} has booted in the middle of the upgrade"
-    return ""
+    return "this run was asked to finish the upgrade" if FINISH in cluster.allow else ""

@@ -10,7 +10,7 @@ from ...model import Cluster, Finding, Node, Outcome, once
 from ..views.leases import kubelet_version
 from ..views.static_pods import versions
 
-__all__ = ["at_work", "has_signs", "signs_of", "without_restarts"]
+__all__ = ["at_work", "at_work_on_masters", "has_signs", "is_hanging", "needs_versions", "signs_of", "without_restarts"]
 
 _HANGING = 1800  # seconds; kubeadm gives each of the four components five minutes
 _NOT_OF_UPGRADES = ("host.", "runtime.", "boot.")
@@ -24,7 +24,25 @@ def signs_of(node: Node) -> UpgradeSigns:
 @once
 def at_work(cluster: Cluster) -> tuple[Node, ...]:
     """Return the nodes that kubeadm, or the installer that calls it, is upgrading right now."""
-    return tuple(node for node in cluster.nodes if signs_of(node).pid or (node.upgrade and node.upgrade.installer_runs))
+    return tuple(node for node in cluster.nodes if signs_of(node).pid or _is_installer_upgrading(node, cluster))
+
+
+def at_work_on_masters(cluster: Cluster) -> tuple[Node, ...]:
+    """Return the control plane nodes among these. On a worker, kubeadm only writes the files of the kubelet."""
+    return tuple(node for node in at_work(cluster) if node.is_master)
+
+
+def is_hanging(node: Node) -> bool:
+    """Tell whether kubeadm has run on the node for longer than an upgrade can take."""
+    return signs_of(node).runs_for >= _HANGING
+
+
+def _is_installer_upgrading(node: Node, cluster: Cluster) -> bool:
+    """Tell whether Ansible runs on the node, and has a newer kubeadm to work with. It has other uses, too."""
+    if node.upgrade is None or not node.upgrade.installer_runs:
+        return False
+    kubeadm = numbers_of(node.upgrade.kubeadm)
+    return any(version < kubeadm for master in cluster.masters for version in versions(master).values())
 
 
 @once
@@ -46,6 +64,12 @@ def has_signs(cluster: Cluster) -> bool:
     return is_lost or len(found - {()}) > 1
 
 
+def needs_versions(cluster: Cluster) -> bool:
+    """Tell whether to read the versions. However old the upgrade is, copies from before it have an older etcd."""
+    members = (master.etcd for master in cluster.masters if signs_of(master).newest and master.etcd is not None)
+    return has_signs(cluster) or any((etcd.here or etcd.data_there) and not etcd.listening for etcd in members)
+
+
 def without_restarts(
     findings: list[Finding], outcomes: list[Outcome], cluster: Cluster
 ) -> tuple[list[Finding], list[Outcome]]:
@@ -53,7 +77,7 @@ def without_restarts(
 
     The findings about machines and container runtimes stay, and so do all if kubeadm seems to hang.
     """
-    working = [node.name for node in at_work(cluster) if node.is_master and signs_of(node).runs_for < _HANGING]
+    working = [node.name for node in at_work_on_masters(cluster) if not is_hanging(node)]
     if not working:
         return findings, outcomes
     kept = [finding for finding in findings if finding.code.startswith(_NOT_OF_UPGRADES)]

@@ -10,7 +10,7 @@ from ..views.static_pods import own_manifests, tag_of, versions
 from .fitting import is_etcd_too_old
 from .going_back import earlier_tags, not_started
 from .progress import FINISH, GO_BACK, facts_about, image_tag, next_command, upgrade_of
-from .signs import at_work, has_signs
+from .signs import at_work_on_masters, has_signs
 
 __all__: list[str] = []
 
@@ -33,7 +33,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
 
     Repair: `upgrade_finish` or `upgrade_undo`, each with consent. Reported only if an installer runs kubeadm.
     """
-    if at_work(cluster):
+    if at_work_on_masters(cluster):
         return NotApplicable("an upgrade is running")
     upgrade, unstarted, own = upgrade_of(cluster), not_started(node, cluster), own_manifests(node)
     manifests = tuple(f"{pod.path}: {pod.image}" for pod in own.values())
@@ -71,7 +71,7 @@ def upgrade_unfinished(node: Node, cluster: Cluster) -> Verdict:
 )
 def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
     """An upgrade has not reached this control plane node, and nobody seems to go on with it: it has stopped on another
-    node, a node has booted in the middle of it, or a day has passed.
+    node, a node has booted in the middle of it, a day has passed, or the run has the consent `upgrade.finish`.
 
     Repair: `upgrade_finish`, with consent, if kubeadm has begun the upgrade; otherwise reported with the command.
     """

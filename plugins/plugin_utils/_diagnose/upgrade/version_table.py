@@ -11,8 +11,8 @@ from ...model import Cluster, Node
 from ..common.enumerations import briefly
 from ..views.leases import kubelet_version
 from ..views.static_pods import own_manifests, tag_of
-from .progress import Upgrade, facts_about, image_tag, next_command, upgrade_of
-from .signs import at_work
+from .progress import FINISH, Upgrade, facts_about, image_tag, next_command, upgrade_of
+from .signs import at_work_on_masters, is_hanging, signs_of
 
 __all__ = ["NodeVersions", "VersionTable", "version_table"]
 
@@ -67,8 +67,14 @@ def _standing(
     cluster: Cluster, upgrade: Upgrade | None
 ) -> tuple[Literal["running", "under_way", "stopped"], str, str] | None:
     """Return the state, its sentence and the next step, or None if the upgrade is complete."""
-    if working := at_work(cluster):
-        return "running", f"An upgrade is running on {briefly([node.name for node in working])}", "wait until it ends"
+    if working := at_work_on_masters(cluster):
+        step = "wait until it ends"
+        if hanging := next(filter(is_hanging, working), None):
+            signs = signs_of(hanging)
+            step = (
+                f"end process {signs.pid} on {hanging.name}, which began {signs.runs_for // 60} min ago, and run again"
+            )
+        return "running", f"An upgrade is running on {briefly([node.name for node in working])}", step
     if upgrade is None:
         return None
     name = f"The upgrade {upgrade.span}"
@@ -81,6 +87,8 @@ def _standing(
             return "stopped", f"{name} has stopped on {node.name} {upgrade.stopped[node.name]}", step
         if upgrade.due:
             return "stopped", f"{name} has not reached {briefly(hosts)}, and {upgrade.why_left}", step
+        if not installer:
+            step += f", or let a recovery finish all nodes with the consent {FINISH}"
         return "under_way", f"{name} is between two control plane nodes", step
     old = [node.name for node in cluster.nodes if () < numbers_of(_running_kubelet(node, cluster)) < upgrade.target]
     if not old:

@@ -75,6 +75,12 @@ kr_installer() {
   fi
 }
 
+# kr_is_ansible_at_work: succeed if a module of Ansible has run for less than half an hour. An older one hangs, as the
+# gathering of facts does on a dead NFS mount.
+kr_is_ansible_at_work() {
+  kr_newest "$(grep -ls 'Ansiball[Z]_' /proc/[0-9]*/cmdline | cut -d/ -f3)" && [ $((KR_NOW - KR_SINCE)) -lt 1800 ]
+}
+
 # kr_system_object PATH: set KR_SAID to an object in kube-system. Fail unless the API server has sent it.
 kr_system_object() {
   local kr_path
@@ -109,6 +115,6 @@ if [ -n "$KR_ARG_IS_MASTER" ]; then
   done
   kr_name=$(kr_installer)
   kr_value installer "$kr_name"
-  if [ "$kr_name" = Kubespray ] && grep -qs 'Ansiball[Z]_' /proc/[0-9]*/cmdline; then kr_value installer_runs yes; fi
+  if [ "$kr_name" = Kubespray ] && kr_is_ansible_at_work; then kr_value installer_runs yes; fi
   [ -z "$KR_ARG_ASKS_API" ] || kr_cluster_versions
 fi

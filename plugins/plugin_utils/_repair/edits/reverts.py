@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from ..._diagnose.edits.changes import changes_of
@@ -11,9 +12,9 @@ from ..._diagnose.kubelet.kubelet_exit import needed_to_start
 from ..._diagnose.kubelet.removed_flags import is_obsolete
 from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
 from ..._diagnose.starting import exits
-from ..._diagnose.upgrade.fitting import is_etcd_too_old
+from ..._diagnose.upgrade.fitting import is_etcd_too_old, is_older_than_data
 from ..._diagnose.upgrade.going_back import is_replaced
-from ..._diagnose.upgrade.progress import upgrade_of
+from ..._diagnose.upgrade.progress import facts_about, upgrade_of
 from ...model import Cluster, Node, once
 from ..primitives.change_lines.hand_written import CONSENT, is_torn
 from .config_syntax import parses
@@ -24,6 +25,7 @@ __all__ = ["NODE", "reverts", "trouble_of", "units_to_revert"]
 NODE = (RUNTIME, "kubelet")
 # While these repairs are needed, the kubelet starts with no configuration, so no revert could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
+_ETCD_IMAGE = re.compile(r"""image: ["']?((?:\S*/)?etcd:[^\s"']+)""")
 
 
 @once
@@ -55,7 +57,15 @@ def reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = 
         component == "etcd" and is_etcd_too_old(node)
     ):
         return ()  # the repairs of an upgrade know which version may start
-    return () if component in NODE and _may_start(cluster, node, trouble) else revert_candidates(trouble)
+    if component in NODE and _may_start(cluster, node, trouble):
+        return ()
+    return tuple(way for way in revert_candidates(trouble) if not _starts_older_etcd(way, node))
+
+
+def _starts_older_etcd(way: RevertCandidate, node: Node) -> bool:
+    """Return whether the revert has an image of etcd that is older than the node's data."""
+    images = (image for text in way.texts.values() for image in _ETCD_IMAGE.findall(text or ""))
+    return any(is_older_than_data(image, facts_about(node).etcd_data) for image in images)
 
 
 def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:

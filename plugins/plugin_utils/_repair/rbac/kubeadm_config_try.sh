@@ -1,9 +1,10 @@
 # shellcheck shell=sh
 # Reports the manifests that kubeadm generates from KR_ARG_CONFIG (base64); etcd's too if KR_ARG_ETCD is yes. An old
 # kubeadm can only write into the manifests directory, so an empty one is mounted there in a private namespace.
+# With KR_ARG_AS_UNIT, kubeadm sees no variables of the login, whose proxies it would copy into the manifests.
 # The answer is sealed, because flags and variables in a manifest may be secret.
 # Needs: seal.sh
-# Optional: config etcd
+# Optional: as_unit config etcd
 kr_have unshare ||
   kr_refuse no_unshare "there is no unshare on this node, so the kubelet would see the manifests that kubeadm generates"
 
@@ -22,7 +23,9 @@ kr_generate='
   for c in kube-apiserver kube-controller-manager kube-scheduler etcd; do
     [ ! -e "$dir/$c.yaml" ] || printf "@value %s %s\n" "$c" "$(base64 <"$dir/$c.yaml" | tr -d "\n")"
   done'
-kr_said=$(printf %s "$KR_ARG_CONFIG" | base64 -d | kr_limit 120 unshare -m sh -c "$kr_generate" sh "$KR_ARG_ETCD")
+set -- unshare -m
+[ -z "${KR_ARG_AS_UNIT:-}" ] || set -- env -i "PATH=$PATH" "$@"
+kr_said=$(printf %s "$KR_ARG_CONFIG" | base64 -d | kr_limit 120 "$@" sh -c "$kr_generate" sh "$KR_ARG_ETCD")
 case $? in
   0) kr_seal_text "$kr_said" ;;
   3) kr_refuse not_generated "kubeadm cannot generate manifests from the configuration: $kr_said" ;;

@@ -19,6 +19,7 @@ from ..clients.api_access import admin_args
 from ..guards.etcd_quorum import keeps_quorum
 from ..guards.kubelet_gate.in_step import need_gate
 from ..guards.quorum_args import Quorum, quorum_args
+from ..guards.upgrade_gate import check_upgrade
 from ..guards.volume_gate import check_restart
 from ..pki.renewal import sign_and_renew
 from ..step_report import StepResult
@@ -167,6 +168,10 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepRe
     Certificates come first, because the state of the cluster may refuse them. The data of etcd comes last, because etcd
     may have no quorum afterwards.
     """
+    try:
+        check_upgrade(cluster.node(work.host), cluster)
+    except registry.Refuse as no:
+        raise StepRefused("busy", no.reason) from None
     run = step.args["run"]
     undo = read(work, run, step.args["named"], cluster)
     if undo.kubelet or undo.etcd:

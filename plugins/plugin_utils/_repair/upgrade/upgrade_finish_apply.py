@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import base64
 import json
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any
 
-from ..._diagnose.upgrade.hand_edits import as_patch, hand_edits
-from ..._diagnose.upgrade.progress import KUBERNETES, next_command, upgrade_of
-from ..._diagnose.upgrade.signs import at_work
+from ..._diagnose.upgrade.dropped_obstacles import questions_about
+from ..._diagnose.upgrade.hand_edits import Edit, as_patch, hand_edits
+from ..._diagnose.upgrade.progress import KUBERNETES, facts_about, next_command, upgrade_of
+from ..._diagnose.upgrade.signs import at_work_on_masters
 from ..._diagnose.views.leases import heartbeats, names_of, unelected
 from ..._diagnose.views.static_pods import own_manifests, running, tag_of
 from ..._diagnose.views.working_apiservers import is_serving
@@ -19,6 +20,7 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.runtime.runtime import RuntimeFacts
 from ..._inspect.text.manifests import ManifestUnreadable, pod_of
 from ..._inspect.text.yaml_text import load_yaml
+from ..._inspect.upgrade.dropped_files import parse_accepted
 from ..._transport.answer import Answer
 from ..._transport.waiting import wait
 from ...model import Cluster, Node, Step, facts_of
@@ -49,7 +51,7 @@ def apply(work: Work, step: Step[FinishArgs]) -> Iterator[StepResult]:
     command = next_command(node, cluster, upgrade)
     if command.endswith("node") and upgrade.configured != upgrade.target:
         raise StepRefused("not_applied", f"kubeadm-config has {tag_of(upgrade.configured)}: finish the first node")
-    patches, kept = _patches(work, node, step.args["version"])
+    patches, kept = _patches(work, cluster, node, step.args["version"])
     members = [host for host in cluster.etcd_hosts if host.etcd is not None and host.etcd.here]
     if not members:
         raise StepRefused("no_snapshot", f"no host of the inventory runs etcd: save a snapshot, and run {command}")
@@ -88,7 +90,7 @@ def _working_cluster(work: Work, host: str) -> Cluster:
 
 def _obstacle(cluster: Cluster, host: str) -> str:
     """Return why kubeadm would fail, or would take a master for a worker; or ""."""
-    if working := at_work(cluster):
+    if working := at_work_on_masters(cluster):
         return f"an upgrade is running on {working[0].name}"
     for member in cluster.etcd_hosts:
         if member.etcd is None or (member.etcd.here and not member.etcd.linearizable):
@@ -108,7 +110,7 @@ def _obstacle(cluster: Cluster, host: str) -> str:
     return "" if facts is not None and facts.configured else f"kubeadm-config cannot be read on {host}"
 
 
-def _patches(work: Work, node: Node, version: str) -> tuple[dict[str, str], list[str]]:
+def _patches(work: Work, cluster: Cluster, node: Node, version: str) -> tuple[dict[str, str], list[str]]:
     """Return the patch for each manifest from which kubeadm would drop something, and the names of what they keep.
 
     Without them, an API server could lose the keys of the Secrets, or the probes that it passes.
@@ -120,11 +122,26 @@ def _patches(work: Work, node: Node, version: str) -> tuple[dict[str, str], list
         for component, text in texts.items():
             new = base64.b64decode(generated[component]).decode()
             if edits := hand_edits(text, new, component):
+                _need_accepted(work, cluster, version, component, edits)
                 patches[component] = as_patch(new, component, edits)
                 kept.append(f"{component}: {', '.join(edit.name for edit in edits)}")
     except ManifestUnreadable as error:
         raise StepRefused("edited", f"it is unknown what kubeadm would drop from a manifest: {error}") from None
     return {component: patch for component, patch in patches.items() if patch}, kept
+
+
+def _need_accepted(work: Work, cluster: Cluster, version: str, component: str, edits: Iterable[Edit]) -> None:
+    """Refuse if the new program rejects an edit. Only a master that is upgraded already has that program to ask."""
+    number = version.removeprefix("v")
+    upgraded = (m for m in cluster.masters if all(facts_about(m).running.get(name) == number for name in KUBERNETES))
+    peer = next(upgraded, None)
+    names = {question: edit.name for edit in edits for question in questions_about(component, edit)}
+    if peer is None or not names:
+        return
+    answer = work.pipe("dropped_accepted.sh", {"questions": list(names), "named": []}, 120, at=peer.name)
+    if rejected := ", ".join(names[question] for question in parse_accepted(list(names), (), answer.values).rejected):
+        reason = f"the new {component} rejects {rejected}: remove or replace that in its manifest, then run again"
+        raise StepRefused("rejected", reason)
 
 
 def _generated(work: Work, node: Node, version: str, texts: Mapping[str, str]) -> dict[str, str]:
@@ -137,7 +154,7 @@ def _generated(work: Work, node: Node, version: str, texts: Mapping[str, str]) -
     address, __, port = str(annotations.get(_ENDPOINT) or facts_of(node, ApiserverFacts).endpoint).rpartition(":")
     name = facts_of(node, KubeletFacts).node_name
     text = kubeadm_input({**config, "kubernetesVersion": version}, name, address.strip("[]"), int(port))
-    args = {"config": coded(text), "etcd": "yes" if "etcd" in texts else ""}
+    args = {"config": coded(text), "etcd": "yes" if "etcd" in texts else "", "as_unit": "yes"}
     made = _sealed(lambda cert: work.pipe("kubeadm_config_try.sh", {**args, "cert": cert}))
     if lacking := sorted(texts.keys() - made.keys()):
         raise StepRefused("not_generated", f"kubeadm has generated no manifest of {lacking[0]} from kubeadm-config")

@@ -38,6 +38,8 @@ _UNFINISHED = "kubelet.upgrade_unfinished"
 _NEVER_STARTED = "kubelet.upgrade_undo"  # the consent to go back from versions that have never run
 _RESTORE = "etcd_quorum_restore"
 _LOCAL_API_SERVER = (1, 33)  # from here on, kubeadm points the kubelet at its own API server, and restarts it
+_INSTANCE_CONFIG = "/var/lib/kubelet/instance-config.yaml"
+_WRITES_INSTANCE_CONFIG = (1, 34)  # the first such kubeadm
 
 
 class FinishArgs(Conditions):
@@ -70,6 +72,8 @@ def _plan_finish(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) ->
         components=[*own, *([] if is_local or upgrade.target < _LOCAL_API_SERVER else ["kubelet"])],
         paths=[*(pod.path for pod in own.values()), *([kubelet.config.path] if kubelet.config else [])],
     )
+    if upgrade.target >= _WRITES_INSTANCE_CONFIG:
+        args["paths"].append(_INSTANCE_CONFIG)
     return Planned(f"finish the upgrade to {version} with {command}", args, FINISH)
 
 
@@ -145,7 +149,8 @@ node has applied the upgrade. kubeadm runs as a unit of systemd, so it goes on i
 in the run directory.
 
 What the node's manifests have beyond C(kubeadm-config), such as C(--encryption-provider-config), is given to kubeadm as
-patches. The options of the earlier call are not known, and are not repeated.
+patches. Refused if a node that is upgraded already shows that the new version rejects one of these flags. The options
+of the earlier call are not known, and are not repeated.
 
 Control plane nodes are upgraded one at a time, first those on which kubeadm has stopped. No package is installed, no
 node is drained, and no kubelet is upgraded. Refused if the node's kubeadm is not of the new version, or if an installer
@@ -177,6 +182,7 @@ class _UndoArgs(TypedDict):
     running: list[str]
     # The names of the directories with the manifests that kubeadm has not installed.
     staged: list[str]
+    conf_dir: str
 
 
 def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_UndoArgs]:
@@ -197,8 +203,9 @@ def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> P
         rows=rows,
         running=[name for name in earlier if name not in unstarted],
         staged=[directory.name for directory in facts_about(node).named(STAGED)],
+        conf_dir=node.layout.conf_dir,
     )
-    return Planned(title, args, consent, sh={"conf_dir": node.layout.conf_dir, **kubelet_reset_args(node, cluster)})
+    return Planned(title, args, consent, sh={**kubelet_reset_args(node, cluster)})
 
 
 def _refuse_unsafe(node: Node, cluster: Cluster) -> None:
@@ -251,6 +258,8 @@ def _undo_files(args: _UndoArgs) -> Iterator[FileChange]:
     for row in args["rows"]:
         new, old, path = row.split("|", 2)
         yield FileChange(path, f"is replaced with kubeadm's backup, which has the image {old} instead of {new}")
+    for name in args["staged"]:
+        yield FileChange(f"{args['conf_dir']}/tmp/{name}", "is moved to the run directory")
 
 
 StepKind[_UndoArgs](

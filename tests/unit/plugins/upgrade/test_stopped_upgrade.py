@@ -63,8 +63,8 @@ def leftovers():
 
 GOING_WELL = {
     "only kubeadm is new": lambda: before(allow=[FINISH]),
-    "between two nodes": lambda: complete(before(allow=[FINISH]), "m1"),
-    "before the last node": lambda: complete(before(allow=[FINISH]), "m1", "m2"),
+    "between two nodes": lambda: complete(before(), "m1"),
+    "before the last node": lambda: complete(before(), "m1", "m2"),
     "before the kubelets": lambda: with_new_proxy(complete(before(allow=[FINISH]), "m1", "m2", "m3")),
     "weeks before the kubelets": lambda: with_new_proxy(complete(before(), "m1", "m2", "m3", age=30 * DAY)),
     "without kube-proxy": lambda: read_as(complete(before(), "m1", "m2", "m3"), addons={}),
@@ -82,7 +82,7 @@ def test_an_upgrade_that_goes_well_gets_no_finding(case):
 
 
 def test_the_table_names_the_next_step_of_an_upgrade_that_goes_well():
-    assert version_table(GOING_WELL["between two nodes"]()).next_step == f"on m2, run {NODE}"
+    assert version_table(GOING_WELL["between two nodes"]()).next_step.startswith(f"on m2, run {NODE}, or")
     assert version_table(GOING_WELL["before the kubelets"]()).next_step.startswith("upgrade the kubelets of m1, m2 and")
     assert version_table(leftovers()) is None
 

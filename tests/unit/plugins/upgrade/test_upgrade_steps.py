@@ -186,6 +186,9 @@ def applied(cluster, manifests):
         ran[script] = args
         if script == "file_copy":
             return f"@value piece {coded(manifests[Path(args['path']).stem])}\n@done\n"
+        if script == "dropped_accepted":
+            asked = enumerate(args["questions"], 1)
+            return "".join(f"@value verdict.{at} unknown\n" for at, words in asked if "--gone" in words) + "@done\n"
         if script == "kubeadm_config_get":
             config = {"data": {"ClusterConfiguration": "apiVersion: v1beta4\nkubernetesVersion: v1.36.3"}}
             return sealed_answer(f"@value config {coded(json.dumps(config))}", args["recipient"])
@@ -208,12 +211,35 @@ def test_a_finish_keeps_the_keys_of_the_secrets_and_saves_a_snapshot_first():
     manifests["kube-apiserver"] = edited(manifests["kube-apiserver"], *flags, mounts=["/etc/enc"])
     ran = applied(upgraded(before(), "m1", 1), manifests)
     assert list(ran)[-2:] == ["etcd_snapshot", "upgrade_finish"]
+    assert ran["kubeadm_config_try"]["as_unit"]
     assert b"kubernetesVersion: v1.37.2" in base64.b64decode(ran["kubeadm_config_try"]["config"])
     ((component, patch),) = map(str.split, ran["upgrade_finish"]["patches"])
     (container,) = yaml.safe_load(base64.b64decode(patch))["spec"]["containers"]
     assert (component, ran["upgrade_finish"]["applies"]) == ("kube-apiserver", True)
     assert set(flags) <= set(container["command"])
     assert [mount["mountPath"] for mount in container["volumeMounts"]] == ["/etc/enc"]
+
+
+@pytest.mark.needs("openssl")
+def test_kubeadm_is_not_started_with_an_edit_that_an_upgraded_node_rejects():
+    cluster = read_as(upgraded(upgraded(before(), "m2", 4, wrote_config=True), "m1", 1), configured="1.37.2")
+    cluster = changed(cluster, "m2", "upgrade", running=dict.fromkeys(CONTROL_PLANE[1:], "1.37.2"))
+    manifests = {name: written(33, name) for name in CONTROL_PLANE}
+    manifests["kube-apiserver"] = edited(manifests["kube-apiserver"], "--v=4")
+    assert "upgrade_finish" in applied(cluster, manifests)
+    manifests["kube-apiserver"] = edited(manifests["kube-apiserver"], "--gone=hunter2")
+    with pytest.raises(StepRefused, match="the new kube-apiserver rejects --gone: "):
+        applied(cluster, manifests)
+
+
+def test_the_manifests_are_generated_without_the_proxies_that_the_unit_lacks(shell, tmp_path):
+    node = Machine(tmp_path, shell)
+    node.program("unshare", 'echo "proxy=${HTTPS_PROXY:-none}"; exit 3')
+    for as_unit, proxy in (("", "http://p"), ("yes", "none")):
+        answer = node.run(
+            "kubeadm_config_try.sh", "export HTTPS_PROXY=http://p", cert="", config="", etcd="", as_unit=as_unit
+        )
+        assert answer.why.endswith(f"proxy={proxy}")
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ansible.errors import AnsibleError
 
-from ...._diagnose.upgrade.signs import has_signs
+from ...._diagnose.upgrade.signs import has_signs, needs_versions
 from ...._inspect.upgrade.upgrade import UpgradeFacts, parse
 from ...._repair.clients.api_access import asking_args
 from ..read import Known, NodeRead, Reader
@@ -19,10 +19,10 @@ _LIMIT = 90  # seconds
 
 def _due(known: Known) -> Iterator[tuple[str, None]]:
     cluster = known.observed
-    if not has_signs(cluster):
+    if not needs_versions(cluster):
         return
     # Nothing is decided by the versions of a worker. They only stand in the report.
-    workers = cluster.workers[:MOST_NODES] if known.scope.is_shown else ()
+    workers = cluster.workers[:MOST_NODES] if known.scope.is_shown and has_signs(cluster) else ()
     for node in (*cluster.masters, *workers):
         if node.upgrade is None and node.kubelet is not None:
             yield node.name, None
