@@ -77,6 +77,7 @@ _OUTCOMES: dict[RunState, RunOutcome] = {
 }
 _UNSEEN = ("host.unreachable", "host.distribution")
 _NOT_PROVEN = "not proven healthy"
+_OF_OBJECTS = (*OF_WORKLOADS, "workload.load_balancer_down")  # codes that are named with their object
 _NAMED = 5  # the most items to name in one sentence
 
 
@@ -293,7 +294,7 @@ def _root_causes(diagnosis: Diagnosis) -> str:
     hosts: dict[str, list[str]] = {}
     for root, consequences in with_consequences(diagnosis.findings):
         if any(finding.severity == "critical" for finding in (root, *consequences)):
-            hosts.setdefault(root.code, []).append(root.place if root.code in OF_WORKLOADS else root.host)
+            hosts.setdefault(root.code, []).append(root.place if root.code in _OF_OBJECTS else root.host)
     return _first_few([f"{code} on {_first_few(on, ', ')}" for code, on in hosts.items()])
 
 
@@ -346,7 +347,10 @@ def _verdict(diagnosis: Diagnosis, cluster: Cluster) -> str:
     if not diagnosis.findings:
         if vital:
             return f"{_NOT_PROVEN}, {vital} ({seen})."
-        return f"healthy ({seen}{unknown}{_untested(cluster)})."
+        workloads = census(diagnosis, cluster)
+        is_idle = workloads is not None and workloads.down and not diagnosis.accepted
+        state = "the cluster works, but not every workload" if is_idle else "healthy"
+        return f"{state} ({seen}{unknown}{_untested(cluster)})."
     if vital and not critical:
         return f"{warnings}, and {_NOT_PROVEN}: {vital} ({seen})."
     return f"{critical} critical, {warnings} ({seen}{unknown})."

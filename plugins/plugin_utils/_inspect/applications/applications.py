@@ -18,6 +18,7 @@ __all__ = [
     "Ending",
     "Event",
     "Job",
+    "LoadBalancer",
     "Mount",
     "NodeRuns",
     "Pod",
@@ -233,6 +234,7 @@ class Claim:
     # The name of its PersistentVolume.
     volume: str = ""
     created: int = 0
+    uid: str = field(default="", metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -262,6 +264,31 @@ class Service:
     has_ready_pod: bool | None = None
     # Workload.object of those that do not run and are meant to serve it.
     workloads: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class LoadBalancer:
+    """A Service of the type LoadBalancer."""
+
+    # NAMESPACE/NAME
+    name: str
+    uid: str = ""
+    created: int = 0
+    # Its external addresses or host names; none while it is pending.
+    addresses: tuple[str, ...] = ()
+    # Its externalTrafficPolicy.
+    policy: str = ""
+    # The nodes of its ready pods. None if it has no selector, or if its pods are unread.
+    ready_on: tuple[str, ...] | None = None
+    # Address -> host -> what service_addresses.sh says of it there.
+    answers: dict[str, dict[str, str]] = field(default_factory=dict)
+    # Its warnings, the newest first. Only read if it has no address, or if one is silent.
+    events: tuple[Event, ...] = ()
+
+    @property
+    def object(self) -> str:
+        """Return service/NAMESPACE/NAME, by which findings name it."""
+        return f"service/{self.name}"
 
 
 @dataclass(frozen=True)
@@ -328,11 +355,18 @@ class Applications:
     # When the API servers failed, if this run has seen that and could date it, and since when it has seen one work.
     api_away: tuple[int, int] = (0, 0)
     services: tuple[Service, ...] = field(default=(), metadata=OPTIONAL)
-    # The Jobs and CronJobs that may have suffered from an outage, and the required ones. Or why they are unknown.
+    # The CronJobs that fail, the Jobs that an outage may have hit, and the required ones. Or why they are unknown.
     jobs: tuple[Job, ...] = field(default=(), metadata=OPTIONAL)
     jobs_unread: str = field(default="", metadata=OPTIONAL)
     # The object of a controller without a pod -> why it is unknown whether that controller works.
     unknown: dict[str, str] = field(default_factory=dict, metadata=OPTIONAL)
+    # The Services of the type LoadBalancer, or why they are unknown.
+    load_balancers: tuple[LoadBalancer, ...] = field(default=(), metadata=OPTIONAL)
+    load_balancers_unread: str = field(default="", metadata=OPTIONAL)
+    # The nodes whose label excludes them from load balancers. Only read if there is such a Service.
+    excluded_nodes: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
+    # The addresses with which the nodes that were asked have a session of BGP; "unknown" if one could not tell.
+    bgp_peers: tuple[str, ...] = field(default=(), metadata=OPTIONAL)
 
     @property
     def pods(self) -> list[Pod]:
