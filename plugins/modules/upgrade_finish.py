@@ -14,7 +14,8 @@ description:
     another node has applied the upgrade. kubeadm runs as a unit of systemd, so it goes on if the connection is lost.
     Its output is in the run directory.
   - What the node's manifests have beyond C(kubeadm-config), such as C(--encryption-provider-config), is given to
-    kubeadm as patches. The options of the earlier call are not known, and are not repeated.
+    kubeadm as patches. Refused if a node that is upgraded already shows that the new version rejects one of these
+    flags. The options of the earlier call are not known, and are not repeated.
   - Control plane nodes are upgraded one at a time, first those on which kubeadm has stopped. No package is installed,
     no node is drained, and no kubelet is upgraded. Refused if the node's kubeadm is not of the new version, or if an
     installer such as Kubespray runs it.

@@ -83,6 +83,15 @@ def test_only_a_kubeadm_that_changes_the_node_counts(shell, tmp_path, words, is_
     assert ("found" in answer.values) is is_upgrading
 
 
+@pytest.mark.parametrize(("clock", "runs"), [("", True), ("KR_BOOT=0", None)])
+def test_a_module_of_ansible_that_hangs_is_no_upgrade(shell, tmp_path, clock, runs):
+    for name in ("kubelet.env", "kubelet-config.yaml"):
+        (tmp_path / name).touch()
+    with subprocess.Popen([shutil.which("sh"), "-c", "read -r _", "AnsiballZ_setup.py"], stdin=subprocess.PIPE):
+        answer = Machine(tmp_path, shell).run("upgrade.sh", clock, is_master="true", asks_api="", data_dir=tmp_path)
+    assert parse(answer.values, answer.rest).installer_runs is runs
+
+
 @pytest.fixture
 def master(shell, tmp_path):
     node = Machine(tmp_path, shell)
