@@ -169,7 +169,7 @@ def apply(work: Work, step: Step[UndoArgs], cluster: Cluster) -> Iterator[StepRe
     may have no quorum afterwards.
     """
     try:
-        check_upgrade(cluster.node(work.host), cluster)
+        check_upgrade(_node(work), cluster)
     except registry.Refuse as no:
         raise StepRefused("busy", no.reason) from None
     run = step.args["run"]

@@ -145,6 +145,7 @@ def test_ansible_on_a_node_of_kubespray_is_only_an_upgrade_if_one_is_open():
 def test_no_run_is_undone_while_kubeadm_runs():
     cluster = changed(before(), "m2", "kubelet", upgrade=UpgradeSigns(7, 60))
     work = Work(lambda *__: "")
+    work.store.node = cluster.node
     step = Step("run_undo", "host", "m1", "undo", (), {"run": "run1", "named": ["all"]})
     with pytest.raises(StepRefused, match="an upgrade is running on m2"):
         list(run_undo.apply(work, step, cluster))
