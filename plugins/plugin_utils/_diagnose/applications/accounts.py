@@ -302,9 +302,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         outage = f"the loss of {pod.node}" if not last or not _was_failing(pod) else ""
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
     if lost := _lost_volume(pod, facts, cluster):
-        node, path = lost
-        error = LastError(f"its volume {path} is on {node}, which does not answer, and whose Node is deleted")
-        return Account(workload, pod, began.since, error, faulty_node=node)
+        node, why = lost
+        return Account(workload, pod, began.since, LastError(why), faulty_node=node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     failure = _failure(pod, since, workload, facts)
     if not _has_ended_by_itself(pod):
@@ -312,6 +311,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, failure, error, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)
+    if workload.kind == "DaemonSet" and pod.reason == "Evicted" and _pressure_on(host):
+        is_faulty = True
     if _is_never_removed(pod, host, cluster):
         error, is_faulty = LastError(f"its kubelet does not finish the deletion of {pod.name}"), True
         outage = outage or f"the deletion of {pod.name}"  # so that a recovery also waits for its successor
@@ -339,18 +340,27 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
 
 
 def _lost_volume(pod: Pod, facts: Applications, cluster: Cluster) -> tuple[str, str] | None:
-    """Return the node and the path of an unscheduled pod's local volume, if that node is gone from the cluster."""
+    """Return the node of an unscheduled pod's local volume and why it takes no pod, if it is gone or under pressure."""
     beats = heartbeats(cluster)
-    if pod.node or beats is None or not beats.listed:
+    if pod.node or beats is None:
         return None
     for claim in filter(None, map(facts.claims.get, pod.claims)):
         volume = facts.volumes.get(claim.volume)
-        if volume is None or not volume.path or len(volume.nodes) != 1 or volume.nodes[0] in beats.nodes:
+        if volume is None or not volume.path or len(volume.nodes) != 1:
             continue
-        host = host_of(volume.nodes[0], cluster)
-        if host is not None and not host.reachable:
-            return volume.nodes[0], volume.path
+        node = volume.nodes[0]
+        host, place = host_of(node, cluster), f"its volume {volume.path} is on {node}"
+        if host is not None and not host.reachable and beats.listed and node not in beats.nodes:
+            return node, f"{place}, which does not answer, and whose Node is deleted"
+        if pressure := _pressure_on(host):
+            return node, f"{place}, which takes no pod because of {pressure}"
     return None
+
+
+def _pressure_on(host: Node | None) -> str:
+    """Return the condition under which the host's kubelet evicts pods, such as DiskPressure, or ""."""
+    conditions = host.kubelet.needs.pods.conditions if host and host.kubelet else ()
+    return next((condition.kind for condition in conditions if condition.kind.endswith("Pressure")), "")
 
 
 def _unbound_claim(pod: Pod, facts: Applications, cluster: Cluster) -> str:

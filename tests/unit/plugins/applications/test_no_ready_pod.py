@@ -11,7 +11,7 @@ from builders.captured import changed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.pod_logs import unread_pods
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.down_before import down_before
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import Webhook
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import StartError
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import NodeCondition, StartError
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end, verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
@@ -178,19 +178,38 @@ def test_the_pod_that_is_to_make_the_volume_is_the_cause():
     assert "it has failed since it was created" in screen(cluster)
 
 
-@pytest.mark.parametrize(("place", "is_lost"), [("w2", True), ("w1", False), ("zone-a", False)])
-def test_a_replica_whose_volume_is_on_a_deleted_node_stands_below_that_node(place, is_lost):
+def with_replica_on(place):
     site = Site()
     site.add("persistentvolumeclaims", "orders/db-2", spec={"volumeName": "pv1"}, status={"phase": "Bound"})
     affinity = {"required": {"nodeSelectorTerms": [{"matchExpressions": [{"values": [place]}]}]}}
     site.add("persistentvolumes", "pv1", spec={"local": {"path": "/srv/db"}, "nodeAffinity": affinity})
     pod = {"node": "", "status": "Pending", "phase": "Pending", "unready": 80, "created": 80}
     pod["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "db-2"}}]
+    return site.workload("StatefulSet", "orders/db", {}, pod)
+
+
+@pytest.mark.parametrize("pressure", ["DiskPressure", "MemoryPressure", "PIDPressure"])
+def test_what_a_node_under_pressure_keeps_out_is_one_problem_of_that_node(pressure):
+    cluster = quiet_cluster()
+    needs = cluster.node("w1").kubelet.needs
+    pods = replace(needs.pods, conditions=(NodeCondition(pressure, "", ""),))
+    cluster = changed(cluster, "w1", "kubelet", needs=replace(needs, pods=pods))
+    state = {"reason": "Evicted", "message": f"Pod was rejected: The node had condition: [{pressure}]."}
+    evicted = {"status": "Evicted", "phase": "Failed", "unready": 60, "created": 60, "state": state}
+    cluster = with_replica_on("w1").workload("DaemonSet", "net/speaker", {"node": "m1"}, evicted).read(cluster)
+    found = [finding for finding in diagnosed(cluster).findings if finding.object]
+    assert [(one.code, one.fault, pressure in one.summary) for one in found] == [
+        ("workload.node_at_fault", "node/w1", True)
+    ] * 2
+
+
+@pytest.mark.parametrize(("place", "is_lost"), [("w2", True), ("w1", False), ("zone-a", False)])
+def test_a_replica_whose_volume_is_on_a_deleted_node_stands_below_that_node(place, is_lost):
     cluster = quiet_cluster()
     for master in cluster.masters:
         cluster = changed(cluster, master.name, "controllers", nodes_listed=True)
     cluster = replace(cluster, nodes=(*cluster.nodes, Node("w2", ("workers",), reachable=False, why="no route")))
-    findings = diagnosed(site.workload("StatefulSet", "orders/db", {}, pod).read(cluster)).findings
+    findings = diagnosed(with_replica_on(place).read(cluster)).findings
     said = [(found.cause, "its volume /srv/db is on w2" in found.summary) for found in findings if found.object]
     assert said == [("host.unreachable@w2", True)] * is_lost
 
