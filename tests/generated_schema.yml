@@ -47,8 +47,9 @@ ToDoData:
     The command as an argument list for exec on the control machine, in the directory of this run. Its consents have
     their bound form, if they have one. Empty if there is no such command.
   placeholders: &placeholders >-
-    The words in `argv` that you have to replace first: INVENTORY, KEYFILE (the private key of a backup) or LOCATION
-    (the directory or bucket of a backup).
+    The words in `argv` that you have to replace first: CHECKFILE (a file with the checks that you gave with -e),
+    INVENTORY, KEYFILE (the private key of a backup), LOCATION (the directory or bucket of a backup) or PATH (a snapshot
+    of etcd).
 CommandData:
   argv: *argv
   placeholders: *placeholders

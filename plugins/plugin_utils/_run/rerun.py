@@ -17,10 +17,13 @@ from typing import Any
 import yaml
 from ansible import context
 
+from .._backup.keys import is_private_key
 from .._inspect.fencing.power import FENCE_COMMAND
+from .._inspect.site_checks.definitions import is_checks_variable
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from . import call
+from .variables import is_setting
 
 __all__ = [
     "DEFAULT",
@@ -149,7 +152,8 @@ def assignment(name: str, value: str | Collection[str]) -> str:
     if all(re.fullmatch(r"[\w.:/=@+~-]+", each) for each in items):
         return f"{name}={','.join(items)}"
     text = json.dumps(value if isinstance(value, str) else items, ensure_ascii=False)
-    return f'{{"{name}": {"!unsafe " if "{" in text else ""}{text}}}'
+    may_be_template = "{" in text or "#jinja2:" in text
+    return f'{{"{name}": {"!unsafe " if may_be_template else ""}{text}}}'
 
 
 def own_variables(given: str) -> dict[str, Any]:
@@ -185,13 +189,26 @@ def _sets(word: str, name: str) -> bool:
 
 
 def _ours(given: str) -> list[str]:
-    """Split one -e argument into one for each kuberevive_* variable in it. An @file is kept as it is."""
+    """Split one -e argument into one for each of our settings in it. An @file is kept as it is.
+
+    A placeholder stands for what may be a secret, so that the command does not silently run without that setting.
+    """
     if given.startswith("@"):
         return [given]
-    found = own_variables(given).items()
-    if given.startswith("{"):
-        return [json.dumps({name: value}, default=str) for name, value in found]
-    return [f"{name}={shlex.quote(value)}" for name, value in found]
+    repeated = []
+    for name, value in own_variables(given).items():
+        has_key = is_private_key(str(value))
+        if is_checks_variable(name) and value:
+            repeated.append("@CHECKFILE")
+        elif has_key and name == "kuberevive_backup_key":
+            repeated.append(f"{name}=KEYFILE")
+        elif has_key or not is_setting(name):
+            continue
+        elif given.startswith("{"):
+            repeated.append(json.dumps({name: value}, default=str))
+        else:
+            repeated.append(f"{name}={shlex.quote(value)}")
+    return repeated
 
 
 def _repairing(book: str) -> str:

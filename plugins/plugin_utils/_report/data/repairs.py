@@ -24,7 +24,7 @@ from .shapes import CommandData, FindingData, Joined, RefusalData, ToDoData
 __all__ = ["Repairs"]
 
 _Repair = Refusal | StepReport | Step
-_PLACEHOLDER = re.compile(r"(?:^|=)(INVENTORY|KEYFILE|LOCATION)$")
+_PLACEHOLDER = re.compile(r"(?:^@?|=)(CHECKFILE|INVENTORY|KEYFILE|LOCATION|PATH)$")
 
 
 class Repairs:

@@ -18,7 +18,14 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.report
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.binding import bind
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed, with_consents
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Outcome, Refusal, Step
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import (
+    Choice,
+    Diagnosis,
+    Finding,
+    Outcome,
+    Refusal,
+    Step,
+)
 from kuberevive.main import main
 
 STORED = sorted((Path(__file__).resolve().parents[3] / "fixtures" / "stored").glob("*/report.json"))
@@ -157,3 +164,11 @@ def test_a_placeholder_is_listed(saved):
     choice = saved(found(refusals=(refusal,)))["refused"][0]["choices"][0]
     assert choice["placeholders"] == ["LOCATION", "KEYFILE"]
     assert choice["argv"][-4:] == ["-e", "kuberevive_backup=LOCATION", "-e", "kuberevive_backup_key=KEYFILE"]
+
+
+def test_the_snapshot_of_a_way_back_and_the_file_of_checks_are_placeholders(saved):
+    back = Choice("go back", playbook="restore-etcd", variables={"kuberevive_etcd_snapshot": "PATH"})
+    refusal = Refusal("upgrade_finish", "m1", ("upgrade.stopped",), "it is too late", choices=(back,))
+    again = ("ansible-playbook", "-e @CHECKFILE", "playbooks/recover-power-loss.yml")
+    choice = saved(found(refusals=(refusal,)), again=again)["refused"][0]["choices"][0]
+    assert choice["placeholders"] == ["CHECKFILE", "PATH"]

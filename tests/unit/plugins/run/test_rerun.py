@@ -56,5 +56,27 @@ def test_a_path_from_a_node_is_no_template() -> None:
     assert (node.tag, node.value[0].value) == ("!unsafe", "x=m1:/{{ 1 + 1 }}")
 
 
+def test_a_header_of_jinja_from_a_node_is_no_template() -> None:
+    assert yaml.compose(rerun.assignment("kuberevive_backup", "#jinja2:a")).value[0][1].tag == "!unsafe"
+
+
+@pytest.mark.parametrize(
+    ("given", "repeated"),
+    [
+        ("kuberevive_db_password=hunter2 kuberevive_run=a", ["kuberevive_run=a"]),
+        ("kuberevive_fence_cmd='ipmitool -P hunter2'", []),
+        ('{"kuberevive_checks": [{"name": "db", "command": "mysql -phunter2"}]}', ["@CHECKFILE"]),
+        ('{"kuberevive_checks_db": [{"name": "db", "command": "mysql -phunter2"}]}', ["@CHECKFILE"]),
+        ('{"kuberevive_checks": []}', ['{"kuberevive_checks": []}']),
+        ("kuberevive_backup_key=AGE-SECRET-KEY-hunter2", ["kuberevive_backup_key=KEYFILE"]),
+        ('{"kuberevive_backup_recipients": ["age-secret-key-hunter2"]}', []),
+        ("kuberevive_backup_key=/root/backup.key", ["kuberevive_backup_key=/root/backup.key"]),
+    ],
+)
+def test_no_secret_of_a_variable_is_repeated(given: str, repeated: list[str]) -> None:
+    argv = shlex.split(" ".join(rerun.repair_command({"extra_vars": [given]})))
+    assert [word for word in argv[1:] if word != "-e"] == repeated
+
+
 def test_a_value_that_looks_like_an_option() -> None:
     assert "--ssh-common-args=-oProxyJump=b" in rerun.repair_command({"ssh_common_args": "-oProxyJump=b"})
