@@ -15,6 +15,7 @@ __all__ = [
     "claim_of",
     "claims_of_pod",
     "events_of",
+    "events_path",
     "failures_of",
     "held_back",
     "is_pinned_to",
@@ -185,6 +186,12 @@ def failures_of(whole: ApiObject) -> tuple[Event, ...]:
     )
 
 
+def events_path(name: str, uid: str) -> str:
+    """Return the path of the warnings about the object NAMESPACE/NAME with this UID."""
+    selector = f"involvedObject.uid%3D{uid},type%3DWarning"
+    return f"/api/v1/namespaces/{name.partition('/')[0]}/events?fieldSelector={selector}"
+
+
 def events_of(wholes: Iterable[ApiObject]) -> tuple[Event, ...]:
     """Return the newest event of each reason, the newest first."""
     events = (Event(whole.get("reason", ""), _text(whole.get("message")), _last_seen(whole)) for whole in wholes)
@@ -199,7 +206,8 @@ def _last_seen(event: ApiObject) -> int:
 def claim_of(whole: ApiObject) -> Claim:
     """Return the facts of a PersistentVolumeClaim."""
     created = epoch(whole["metadata"].get("creationTimestamp"))
-    return Claim(dig(whole, "status", "phase") or "", whole["spec"].get("volumeName", ""), created)
+    uid = whole["metadata"].get("uid", "")
+    return Claim(dig(whole, "status", "phase") or "", whole["spec"].get("volumeName", ""), created, uid)
 
 
 def volume_of(whole: ApiObject) -> Volume:
