@@ -23,7 +23,7 @@ def test_the_archive_of_a_diagnosis_gives_its_report(tmp_path):
     assert "site.raid" in {outcome["code"] for outcome in live["could_not_tell"]}
     assert "from an archive" in again.pop("verdict")
     for each in (*live["summary"]["to_do"], *again["summary"]["to_do"]):
-        del each["command"]  # an archive does not know the inventory
+        del each["command"], each["argv"], each["placeholders"]  # an archive does not know the inventory
     assert again == {name: value for name, value in live.items() if name != "verdict"}
 
 
