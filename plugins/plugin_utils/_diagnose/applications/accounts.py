@@ -13,6 +13,7 @@ from ..common.checklist import NotApplicable, Ok, Verdict
 from ..common.enumerations import briefly
 from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
+from ..views.leases import heartbeats
 from .last_error import LastError, last_error
 from .onset import Onset, has_started, onset
 from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
@@ -300,6 +301,9 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
         since = min(began.since, last) if last else began.since
         outage = f"the loss of {pod.node}" if not last or not _was_failing(pod) else ""
         return Account(workload, pod, since, LastError(f"its node {pod.node} does not report"), outage, pod.node)
+    if lost := _lost_volume(pod, facts, cluster):
+        node, why = lost
+        return Account(workload, pod, began.since, LastError(why), faulty_node=node)
     since = min(began.since, _older_sign(pod, workload, cluster) or began.since)
     failure = _failure(pod, since, workload, facts)
     if not _has_ended_by_itself(pod):
@@ -307,6 +311,8 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     outage = f"the boot of {pod.node}" if began.ran_until else _outage(pod, failure, error, cluster)
     outage = outage or _seen_before(workload, facts)
     is_faulty = _is_of_node(error) and bool(elsewhere or began.ran_until)
+    if workload.kind == "DaemonSet" and pod.reason == "Evicted" and _pressure_on(host):
+        is_faulty = True
     if _is_never_removed(pod, host, cluster):
         error, is_faulty = LastError(f"its kubelet does not finish the deletion of {pod.name}"), True
         outage = outage or f"the deletion of {pod.name}"  # so that a recovery also waits for its successor
@@ -331,6 +337,30 @@ def _of_pod(pod: Pod, workload: Workload, facts: Applications, cluster: Cluster)
     if failure.since == pod.unready_since < pod.noticed:  # unready for want of a report, which proves no older failure
         failure = replace(failure, since=pod.noticed)
     return _judged(account, failure, cluster)
+
+
+def _lost_volume(pod: Pod, facts: Applications, cluster: Cluster) -> tuple[str, str] | None:
+    """Return the node of an unscheduled pod's local volume and why it takes no pod, if it is gone or under pressure."""
+    beats = heartbeats(cluster)
+    if pod.node or beats is None:
+        return None
+    for claim in filter(None, map(facts.claims.get, pod.claims)):
+        volume = facts.volumes.get(claim.volume)
+        if volume is None or not volume.path or len(volume.nodes) != 1:
+            continue
+        node = volume.nodes[0]
+        host, place = host_of(node, cluster), f"its volume {volume.path} is on {node}"
+        if host is not None and not host.reachable and beats.listed and node not in beats.nodes:
+            return node, f"{place}, which does not answer, and whose Node is deleted"
+        if pressure := _pressure_on(host):
+            return node, f"{place}, which takes no pod because of {pressure}"
+    return None
+
+
+def _pressure_on(host: Node | None) -> str:
+    """Return the condition under which the host's kubelet evicts pods, such as DiskPressure, or ""."""
+    conditions = host.kubelet.needs.pods.conditions if host and host.kubelet else ()
+    return next((condition.kind for condition in conditions if condition.kind.endswith("Pressure")), "")
 
 
 def _unbound_claim(pod: Pod, facts: Applications, cluster: Cluster) -> str:
