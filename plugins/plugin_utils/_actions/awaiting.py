@@ -49,6 +49,11 @@ def await_applications(
         time.sleep(_PAUSE)
         work.store.put_note(READ_AT, None)
         diagnosis, cluster = evaluate(work, scope)
-    if told:
-        work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), f"waited because {told[-1]}"))
+    if not told:
+        return diagnosis, cluster
+    work.store.add_wait(Wait(work.host, began, datetime.now(timezone.utc), f"waited because {told[-1]}"))
+    # The nodes' facts are from before the wait. What depended on an application, such as a webhook, may work by now.
+    if hosts := [finding.host for finding in diagnosis.findings if finding.settling and not finding.object]:
+        work.inspect_again(hosts)
+        diagnosis, cluster = evaluate(work, scope)
     return diagnosis, cluster

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import timedelta
+from unittest.mock import Mock
 
 import pytest
 from builders.applications import (
@@ -19,8 +20,10 @@ from builders.applications import (
     waiting,
 )
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions import awaiting
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Finding
 
 
 def after_boot(ago, **pods):
@@ -81,3 +84,17 @@ def test_a_container_that_is_ready_after_a_crash_has_to_outlast_its_last_run(run
 def test_a_url_is_only_waited_for_after_a_repair(repaired, waits):
     cluster = replace(quiet_cluster(), urls={"http://shop.example": "refused"})
     assert bool(reason(ApplicationsWait(NOW, 240, repaired), cluster)) is waits
+
+
+@pytest.mark.parametrize(("settling", "is_read_again"), [(True, True), (False, False)])
+def test_what_may_have_passed_during_the_wait_is_inspected_again(monkeypatch, settling, is_read_again):
+    cluster = after_boot(60, web={})
+    after = diagnosed(cluster)
+    webhook = Finding("apiserver.webhook_unavailable", "m1", "warning", "no pod is ready", settling=settling)
+    before = replace(after, findings=(webhook,))
+    work = Mock(**{"store.steps.return_value": ()})
+    monkeypatch.setattr(awaiting, "evaluate", lambda *__: (after if work.inspect_again.called else before, cluster))
+    monkeypatch.setattr(awaiting, "_PAUSE", 0)
+    monkeypatch.setattr(ApplicationsWait, "reason", Mock(side_effect=["the webhook's pod is not ready", ""]))
+    diagnosis, __ = awaiting.await_applications(work, Mock(), 240, before, cluster)
+    assert diagnosis is (after if is_read_again else before)
