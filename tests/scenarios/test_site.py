@@ -188,7 +188,7 @@ def test_it_survives_the_power_loss_incident(site, lab):
     repairs = {("certs_renew", "m1"), ("swap_off", "m1"), ("service_start", "w1"), ("disk_space", "w2")}
     assert repairs <= set(run.steps("done")), run.log
     assert not judge(lab).down, "the run has called a site healthy that takes no order"
-    node_sh(lab, lab.nodes[0], "sed -i '/^.swap.img/d' /etc/fstab; systemctl -q disable fstab-swap; sync -f /")
+    node_sh(lab, lab.nodes[0], "sed -i '/^.swap.img/d' /etc/fstab; systemctl -q disable --now fstab-swap; sync -f /")
     node_sh(lab, lab.nodes[2], "rm -f /var/log/vmware-*.log")
     again = play(site, "recover-power-loss", "power-loss-again")
     assert_healthy(again)
