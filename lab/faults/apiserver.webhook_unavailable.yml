@@ -31,7 +31,9 @@ steps:
       metadata: {name: living}
       webhooks:
         - name: events.living.example.org
-          clientConfig: {service: {name: kube-dns, namespace: kube-system}}
+          clientConfig:
+            service: {name: kubernetes, namespace: default}
+            caBundle: $(sed -n 's/.*certificate-authority-data: //p' /etc/kubernetes/admin.conf)
           rules: [{apiGroups: [example.org], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
           failurePolicy: Fail
           sideEffects: None

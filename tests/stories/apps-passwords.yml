@@ -10,8 +10,8 @@ settings:
   kuberevive_required_workloads: [erp/pg, erp/report, erp/probed, erp/hooked]
   kuberevive_save_evidence: true
   kuberevive_settle_seconds: 10
-finds: {workload.required_down: [m1]}
-leaves: {workload.required_down: [m1]}
+finds: {workload.required_down: [m1], workload.down: [m1]} # the other team's pod is a warning
+leaves: {workload.required_down: [m1], workload.down: [m1]}
 ends: refused
 shows:
   - 'FATAL: lock file "postmaster\.pid" is empty'
