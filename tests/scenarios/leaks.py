@@ -24,7 +24,7 @@ __all__ = [
 ]
 
 # By the fault workload.logs_passwords: the values that its pods were given, those that they were not, and the line of
-# a pod that no finding is about.
+# a pod that has never worked, and that is not required.
 PRINTED_BY_APPLICATIONS = (
     *("hung archive", "stale tenant", "dirty cursor", "idle vault"),
     *("marzipan", "80412977", "tablespace", "heartbeat-quorum", "wombatxyz"),

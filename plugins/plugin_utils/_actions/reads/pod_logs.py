@@ -6,6 +6,7 @@ import os
 from collections.abc import Collection, Iterable
 from dataclasses import replace
 
+from ..._diagnose.applications.accounts import accounts
 from ..._diagnose.applications.silence import host_of
 from ..._inspect.applications import pod_runs
 from ..._inspect.applications.applications import Applications, Pod
@@ -18,7 +19,10 @@ from .sections import ask_sections
 __all__ = ["public_names", "started_pods", "unread_pods", "with_logs"]
 
 _MOST_NAMES = 2000
-_QUOTING = ("workload.down", "workload.job_failed")  # these quote a line even as warnings
+_QUOTING = (
+    "workload.down",
+    "workload.job_failed",
+)  # these quote a line even as warnings, if the workload has ever worked
 
 
 def public_names(cluster: Cluster) -> str:
@@ -48,7 +52,8 @@ def unread_pods(cluster: Cluster, findings: Collection[Finding]) -> list[Pod]:
     facts = cluster.applications or Applications()
     critical = [finding for finding in findings if finding.severity == "critical"]
     named = {name for finding in critical for name in (finding.object, *finding.explains)}
-    named |= {finding.object for finding in findings if finding.code in _QUOTING}
+    private = {name for name, account in accounts(cluster).items() if account.has_never_worked}
+    named |= {finding.object for finding in findings if finding.code in _QUOTING} - private
     named |= {pod.name for workload in facts.workloads if workload.object in named for pod in workload.pods}
     named |= {pod.name for job in facts.jobs if job.object in named for pod in job.pods}
     rejected = set(cluster.stored_tokens.rejected)

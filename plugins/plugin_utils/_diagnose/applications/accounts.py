@@ -30,6 +30,7 @@ _STARTING = 300  # seconds for which a new pod without an error is on its way
 _QUIET_START = 60  # seconds for which a workload whose pod starts without an error gets no warning
 _AT_ONCE = 10  # seconds by which two records of the same moment may differ
 _PULL = re.compile(r"pull(?:ing| and unpack)? image|ErrImagePull|ImagePullBackOff|/manifests/")
+_BEING_MADE = ("", "ContainerCreating", "PodInitializing")  # why a container waits that has no error
 _CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 
 
@@ -62,6 +63,8 @@ class Account:
     standstill: Severity | None = None
     # NAMESPACE/NAME of a claim for whose volume the pod has waited for a while.
     unbound_claim: str = ""
+    # The workload has failed from its creation on, and no outage has a part in that.
+    has_never_worked: bool = False
 
     @property
     def severity(self) -> Severity | None:
@@ -220,7 +223,7 @@ def _judged(account: Account, failure: Failure, cluster: Cluster) -> Account:
     proof = own_fault_proof(failure, cluster)
     if account.workload.kind == "Pod":
         proof = proof.replace("its template was written", "it was created")
-    return replace(account, own_fault=proof)
+    return replace(account, own_fault=proof, has_never_worked=failure.comes_with_template and not failure.is_updated)
 
 
 def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severity | None:
@@ -240,10 +243,31 @@ def _standstill(account: Account, failure: Failure, cluster: Cluster) -> Severit
     if pod is None:
         return "critical"
     is_leftover = workload.kind == "Pod" and pod.phase in ("Failed", "Succeeded")
+    if _is_on_its_way(account, cluster) or _has_done_its_work(pod, workload):
+        return "warning"
     has_failed = failure.has_worked or account.error.is_logged or not _needs_no_proof(account, failure, cluster)
     is_running = any(container.running_since for container in pod.containers)
     is_task = pod.restart_policy != "Always" and (workload.kind == "Pod" or is_running)
     return "critical" if has_failed and not is_leftover and not is_task else "warning"
+
+
+def _is_on_its_way(account: Account, cluster: Cluster) -> bool:
+    """Tell whether a new pod waits for its node or its volume, or a first start has time left by its startup probe."""
+    pod = account.pod
+    if pod is None or pod.phase in ("Failed", "Succeeded"):
+        return False
+    if has_started(pod):
+        has_ended = any(container.restarts for container in pod.containers)
+        return account.error.text.startswith("Startup probe") and not has_ended
+    is_refused = any(container.waits not in _BEING_MADE for container in pod.containers)
+    return pod.created > cluster.now.timestamp() - _STARTING and not is_refused and not account.lacks_image
+
+
+def _has_done_its_work(pod: Pod, workload: Workload) -> bool:
+    """Tell whether a bare pod only waits to run a command again that has succeeded, as `kubectl run` leaves one."""
+    endings = [container.ending for container in pod.containers if not container.is_ready]
+    has_succeeded = bool(endings) and all(ending is not None and ending.exit_code == 0 for ending in endings)
+    return workload.kind == "Pod" and has_succeeded and pod.status in ("Completed", "CrashLoopBackOff")
 
 
 def _has_never_run(workload: Workload, failure: Failure) -> bool:
@@ -352,7 +376,10 @@ def _lost_volume(pod: Pod, facts: Applications, cluster: Cluster) -> tuple[str, 
         host, place = host_of(node, cluster), f"its volume {volume.path} is on {node}"
         if host is not None and not host.reachable and beats.listed and node not in beats.nodes:
             return node, f"{place}, which does not answer, and whose Node is deleted"
-        if pressure := _pressure_on(host):
+        pressure = _pressure_on(host)
+        # Only a pod without any request is kept out by MemoryPressure.
+        is_tolerated = pressure == "MemoryPressure" and pod.message and "memory-pressure" not in pod.message
+        if pressure and not is_tolerated:
             return node, f"{place}, which takes no pod because of {pressure}"
     return None
 

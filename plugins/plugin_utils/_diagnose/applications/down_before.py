@@ -36,7 +36,7 @@ def down_before(diagnosis: Diagnosis, cluster: Cluster, before: Mapping[str, int
     without_proof = (name for name, account in accounts(cluster).items() if not _is_older(account, cluster))
     failing = failures(diagnosis, cluster)
     if any(name in failing and name not in before for name in without_proof):  # even if that is no finding
-        return ()
+        return tuple(finding for finding in findings if _is_old_stop(finding, cluster))
     return tuple(finding for finding in findings if _is_no_worse(finding, cluster, before))
 
 
@@ -44,6 +44,12 @@ def _is_older(account: Account, cluster: Cluster) -> bool:
     """Tell whether the failure itself shows that this run is not behind it."""
     is_old = account.is_unrelated and 0 < account.since < cluster.now.timestamp() - HOUR
     return is_old or bool(account.own_fault)
+
+
+def _is_old_stop(finding: Finding, cluster: Cluster) -> bool:
+    """Tell whether the finding is about a workload that is not required, and that this run has not stopped."""
+    account = accounts(cluster).get(finding.object)
+    return finding.code == "workload.down" and account is not None and _is_older(account, cluster)
 
 
 def _is_of_application(finding: Finding, cluster: Cluster) -> bool:
@@ -63,8 +69,8 @@ def _has_failed(account: Account, cluster: Cluster) -> bool:
 def _is_no_worse(finding: Finding, cluster: Cluster, before: Mapping[str, int]) -> bool:
     if finding.code == _URL:  # its object only names the host, which several URLs may share
         return all(url in before for url, error in cluster.urls.items() if error)
-    account = accounts(cluster).get(finding.object)
-    if finding.code == "workload.down" and account is not None and _is_older(account, cluster):
+    if _is_old_stop(finding, cluster):
         return True  # even if the workloads could not be read at the start
+    account = accounts(cluster).get(finding.object)
     ready = account.workload.ready if account else 0
     return finding.object in before and ready >= before[finding.object]

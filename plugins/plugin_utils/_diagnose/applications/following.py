@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from urllib.parse import urlsplit
 
 from ...model import Cluster, Finding
+from ..apiserver.webhooks import unanswered
 from ..common.failure_rules import search
 from ..common.health_tests import BREAKS, shown_by
 from ..common.shared_causes import NO_POD_STARTS
@@ -126,6 +127,8 @@ def _certain(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
         yield from _on(pod.node, _OF_A_NODE, findings, cluster)
     if webhook := webhook_in(account.error.text):
         yield from (f for f in findings if f.code.startswith("apiserver.webhook") and webhook in f.summary)
+        if any(dead.name == webhook for dead in unanswered(cluster)):
+            yield from (finding for finding in findings if finding.code == "apiserver.webhook_unavailable")
     if pod is None or not (pod.node or account.error.text):
         yield from (finding for finding in findings if finding.code in _OF_CONTROLLERS)
 

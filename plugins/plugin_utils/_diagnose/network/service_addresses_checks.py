@@ -18,6 +18,7 @@ from .service_addresses import causes_of_silence, silent_addresses, why_untested
 __all__: list[str] = []
 
 _NEW = 60  # seconds in which a new Service gets its address and its pods
+_PROVISIONING = 600  # seconds in which a cloud makes a load balancer
 
 
 @check(
@@ -63,9 +64,11 @@ def _failure(balancer: LoadBalancer, cluster: Cluster) -> Found | None:
     if not balancer.addresses:
         # Without any load balancer, such a Service stays pending for good, and is used through its NodePorts.
         others = cluster.applications.load_balancers if cluster.applications else ()
-        has_balancer = bool(balancer.events) or any(other.addresses for other in others)
+        is_overdue = balancer.created < cluster.now.timestamp() - _PROVISIONING
+        has_failed = bool(balancer.events) or (is_overdue and any(other.addresses for other in others))
+        is_needed = has_failed and balancer.ready_on != ()
         causes = [f"{event.reason}: {event.message}" for event in balancer.events]
-        return _found("critical" if has_balancer else "warning", balancer, f"{title} has no address", causes)
+        return _found("critical" if is_needed else "warning", balancer, f"{title} has no address", causes)
     if balancer.ready_on == ():
         if behind_service(balancer.name, cluster):  # that workload is reported
             return None
@@ -74,8 +77,10 @@ def _failure(balancer: LoadBalancer, cluster: Cluster) -> Found | None:
     if not silent:
         return None
     hosts = [host for host, answer in balancer.answers[silent[0]].items() if answer == "silent"]
+    # The address of a Service without an endpoint is rightly silent, and the endpoints of this one may be unknown.
+    is_cut_off = len(silent) == len(balancer.addresses) and balancer.ready_on is not None
     return _found(
-        "critical" if len(silent) == len(balancer.addresses) else "warning",
+        "critical" if is_cut_off else "warning",
         balancer,
         f"nobody answers for {briefly(silent)}, the address of {title}",
         list(causes_of_silence(balancer, cluster)),

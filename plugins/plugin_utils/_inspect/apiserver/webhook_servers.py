@@ -73,6 +73,8 @@ def parse(servers: Sequence[Server], lines: Iterable[str]) -> dict[Server, Serve
 
 def _is_rejected(server: Server, code: int, error: str) -> bool:
     """Tell whether curl has rejected a certificate that kube-apiserver rejects, too."""
+    if re.search(r"too (?:weak|small)|signature (?:type|algorithm)", error):  # the node's policy, which Go has not
+        return False
     if code == _HANDSHAKE_FAILED:  # a CA of the same name has another key
         return bool(re.search(r"padding|signature|asn1 enc", error))
     if re.search(r"self.signed certificate(?! in)", error):  # OpenSSL also says so if it is named like its CA

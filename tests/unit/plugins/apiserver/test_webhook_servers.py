@@ -106,6 +106,9 @@ def test_a_webhook_that_fails_open_is_not_tried(tmp_path):
         "28 0.01 Operation timed out after 5000 milliseconds",
         "60 0.01 SSL certificate problem: unable to get issuer certificate",
         "60 0.01 SSL certificate problem: self signed certificate",
+        "60 0.01 SSL certificate problem: EE certificate key too weak",
+        "60 0.01 SSL certificate problem: CA signature digest algorithm too weak",
+        "35 0.01 error:0A000172:SSL routines::wrong signature type",
     ],
 )
 def test_what_only_curl_may_fail_at_proves_nothing(answer):

@@ -108,6 +108,25 @@ def test_a_service_without_an_address_counts(read, warning, severity):
     assert said(read(site("<pending>", warning=warning))) == [(severity, summary)]
 
 
+@pytest.mark.parametrize(
+    ("more", "severity"),
+    [({}, "critical"), ({"created": NOW - 200}, "warning"), ({"ready_on": ()}, "warning")],
+    ids=["it is in use", "a cloud still makes its balancer", "it has no pod"],
+)
+def test_beside_a_service_with_an_address_one_without_is_only_critical_if_it_should_serve(read, more, severity):
+    cluster = read(site(), {"w1": "answered"})
+    (working,) = cluster.applications.load_balancers
+    pending = replace(working, name="orders/new", addresses=(), answers={}, **more)
+    cluster = replace(cluster, applications=replace(cluster.applications, load_balancers=(working, pending)))
+    assert said(cluster) == [(severity, "the LoadBalancer Service orders/new has no address")]
+
+
+def test_silence_is_only_a_warning_if_the_service_may_have_no_endpoint(read):
+    made = Site()
+    made.add("services", "orders/web", ["LoadBalancer", "10.96.7.7", ADDRESS, "80:30080/TCP", "9d", "<none>"], spec={})
+    assert said(read(made)) == [("warning", NOBODY)]
+
+
 def test_without_a_ready_pod_the_workload_is_the_finding(read):
     assert [finding.code for finding in diagnosed(read(site(pods=[{"unready": 40}]))).findings] == ["workload.down"]
     assert said(read(site(pods=()))) == [("warning", "the LoadBalancer Service orders/web selects no ready pod")]

@@ -79,6 +79,11 @@ def test_a_workload_that_has_never_worked_is_a_warning_with_its_line(build):
     (finding,) = diagnosed(site.read()).findings
     assert (finding.code, finding.severity) == ("workload.down", "warning")
     assert finding.summary.endswith(NO_PASSWORD)
+
+
+@pytest.mark.parametrize("build", [NEW["a new template"], NEW["it was never available"]])
+def test_the_log_is_read_for_a_warning_unless_the_first_pod_of_all_has_failed(build):
+    site = build()
     site.words.clear()
     cluster = site.read()
     assert [pod.name for pod in unread_pods(cluster, diagnosed(cluster).findings)] == ["orders/web-0"]
