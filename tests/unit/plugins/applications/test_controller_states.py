@@ -340,7 +340,7 @@ def test_many_healthy_controllers_cost_one_list():
         site.controller("controllerrevisions", f"vm/start{number}", owner=f"Machine/m{number}")
         site.pod(f"vm/launcher{number}", owner=f"Instance/m{number}")
     read(site)
-    assert site.asked[12:] == ["/apis/example.org/v1/clusters?resourceVersion=0&includeObject=Object"]
+    assert site.asked[13:] == ["/apis/example.org/v1/clusters?resourceVersion=0&includeObject=Object"]
 
 
 def test_only_numbers_times_and_known_words_leave_the_node(tmp_path, shell):

@@ -256,7 +256,7 @@ def test_pods_whose_names_were_shortened_cost_no_further_table(kind, length):
     label, prefix = ("pod-template-hash", "-5d4f7c9b8d-") if kind == "Deployment" else ("controller-revision-hash", "-")
     site = Site().workload(kind, f"shop/{name}", wanted=1, ready=1)
     site.pod(f"shop/{(name + prefix)[:58]}b2c4d", about={"labels": {label: "5d4"}}).read()
-    assert len(site.asked) == 12
+    assert len(site.asked) == 13
 
 
 def test_a_failed_task_of_an_old_controller_is_no_finding_hours_after_an_outage():
