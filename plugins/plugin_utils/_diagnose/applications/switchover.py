@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ..._inspect.applications.applications import Container, Pod, Workload
 from ..._inspect.applications.tables import BUILT_IN
 from ...model import Cluster
+from .outages import Outage, outages
 from .recorded import dated_outages
 from .silence import silent_nodes
 
@@ -19,13 +22,13 @@ def is_switching_over(workload: Workload, cluster: Cluster) -> bool:
     if workload.kind in BUILT_IN or not workload.ready or not workload.is_examined:
         return False
     if not workload.pods:  # after an outage, an operator may need as long to notice what is missing
-        return _is_recent(workload.unavailable_since, _SWITCHOVER, cluster)
+        return _is_recent(workload.unavailable_since, dated_outages(cluster), _SWITCHOVER, cluster)
     return all(_has_stepped_back(pod, cluster) for pod in workload.pods)
 
 
-def _is_recent(time: int, distance: int, cluster: Cluster) -> bool:
-    """Tell whether the time is in the last minutes, and that many seconds after the last outage."""
-    is_clear = all(outage.ended + distance < time for outage in dated_outages(cluster))
+def _is_recent(time: int, earlier: Iterable[Outage], distance: int, cluster: Cluster) -> bool:
+    """Tell whether the time is in the last minutes, and that many seconds after these outages."""
+    is_clear = all(outage.ended + distance < time for outage in earlier)
     return is_clear and time > cluster.now.timestamp() - _SWITCHOVER
 
 
@@ -34,7 +37,9 @@ def _has_stepped_back(pod: Pod, cluster: Cluster) -> bool:
         return False
     was_ready = pod.unready_since > pod.accepted + _AT_ONCE
     is_orderly = all(container.is_ready or _is_orderly(container, pod) for container in pod.containers)
-    return was_ready and is_orderly and _is_recent(pod.unready_since, 0, cluster)
+    # A pod that was ready after the boots has survived the shutdown before them, so that shutdown does not count.
+    dated = (outage for outage in outages(cluster) if outage.is_dated)
+    return was_ready and is_orderly and _is_recent(pod.unready_since, dated, 0, cluster)
 
 
 def _is_orderly(container: Container, pod: Pod) -> bool:

@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import datetime, timezone
 
 import pytest
-from builders.applications import DAY, HOUR, NOW, Site, ended, quiet_cluster, waiting
+from builders.applications import DAY, HOUR, NOW, Site, booted, ended, quiet_cluster, waiting
 from builders.captured import changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.host.last_shutdown import LastShutdown
@@ -15,7 +15,7 @@ BOOTED = 5 * HOUR  # ago
 WEB = Ran("Deployment", "shop/web", 1, 1)
 
 
-def findings(site, *ran, controllers=(), booted=BOOTED, version=""):
+def findings(site, *ran, controllers=(), uptime=BOOTED, version=""):
     """controllers: the pods that ran on w1, each with its controller. version: the apiVersion of those."""
     began = datetime.fromtimestamp(NOW - 9 * HOUR, timezone.utc)
     record = Record("run", began, None, None, "m1", "boot", ("m1", "w1"), (), (), ran)
@@ -24,7 +24,7 @@ def findings(site, *ran, controllers=(), booted=BOOTED, version=""):
     cluster = quiet_cluster()
     for node in cluster.nodes:
         stop = LastShutdown(record if node.is_master else of_worker)
-        cluster = changed(cluster, node.name, "host", shutdown=stop, uptime=booted)
+        cluster = changed(cluster, node.name, "host", shutdown=stop, uptime=uptime)
     return [(f.severity, f.summary) for f in diagnosed(site.read(cluster)).findings if f.code.startswith("workload.")]
 
 
@@ -103,7 +103,7 @@ def test_a_recorded_bare_pod_is_compared_by_its_name():
 
 
 def test_an_old_record_does_not_say_how_many_pods_an_operator_wants():
-    assert findings(Site().pod("db/pg-1", owner="Cluster/pg"), controllers=INSTANCES, booted=2 * DAY) == []
+    assert findings(Site().pod("db/pg-1", owner="Cluster/pg"), controllers=INSTANCES, uptime=2 * DAY) == []
 
 
 def test_a_controller_that_still_exists_without_a_pod_is_down():
@@ -120,3 +120,10 @@ def test_a_controller_is_the_same_in_a_newer_version_of_its_api():
 
 def test_a_pipeline_that_ran_until_the_shutdown_is_not_missed():
     assert findings(Site(), controllers={"ci/step": "Workflow/build"}, version="argoproj.io/v1alpha1") == []
+
+
+@pytest.mark.parametrize(("unready", "count"), [(20, 0), (230, 1)], ids=["a switchover", "since the boot"])
+def test_a_server_that_was_ready_after_the_start_may_step_back(unready, count):
+    site = Site().pod("db/pg-1", owner="Cluster/pg").pod("db/pg-2", owner="Cluster/pg", unready=unready)
+    site.boots["w1"] = [booted(240)]
+    assert len(findings(site, controllers=INSTANCES.items(), uptime=240)) == count
