@@ -1,7 +1,8 @@
 ---
 bugfixes:
   - >-
-    **Restores.** A restore of etcd from before a database's switchover let its operator promote the earlier primary without waiting for the present one to stop.
+    **Restores.** A restore of etcd from before a database's switchover let its operator promote the earlier primary
+    without waiting for the present one to stop.
     The restore now first stops the servers that may have become the primary. If the earlier primary does not run, it needs the consent
     ``etcd.primary_outdated``, and if another server is on a node that cannot be inspected, ``etcd.pods_unseen``.
     A pod that a restore stops gets its grace period, up to four minutes.

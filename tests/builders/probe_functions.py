@@ -50,7 +50,7 @@ def probe_output(shell: list[str], script: str, *path: Path, root: Path | None =
 def follow_up_script(home: Path) -> str:
     """The functions of the follow-up read and of section boot, to put before a script. Backups are below home/vault."""
     names = ("changes", "etcd_files", "stored", "addon_node", "addon_objects", "balancers", "clients", "messages")
-    names += ("known_words", "plain_text", "fields", "pod_values", "pod_logs")
+    names += ("known_words", "plain_text", "fields", "pod_values", "pod_logs", "ahead_programs")
     names += ("boot", "boot_units", "boot_machine", "boot_interfaces", "boot_network", "boot_starts")
     text = "".join(f"{read_script(script_path(f'{name}.sh'))}\n" for name in names)
     return confined(text, home)

@@ -16,7 +16,7 @@ kr_ahead_path() {
 
 # kr_ahead_requester PACKAGE <HISTORY: print the program and the user that last changed the package, from apt's history.
 # guard:            kr_ahead_requester kubelet <FILE
-# leaves the node:  Commandline: /usr/bin/unattended-upgrade\nUpgrade: kubelet:amd64 (1, 2)
+# leaves the node:  Requested-By: ops\nUpgrade: kubelet:amd64 (1, 2)\nRequested-By: ops
 # stays:            Commandline: apt -o Acquire::http::Proxy=http://me:hunter2@proxy\nUpgrade: kubelet:amd64 (1, 2)
 kr_ahead_requester() {
   awk -v package=" $1:" '

@@ -43,15 +43,22 @@ kr_answer() {
 }
 
 kr_answer_all() {
-  local number component word path
+  local number component word
   number=0
   printf '%s\n' "$KR_ARG_QUESTIONS" | while read -r component word; do
     number=$((number + 1))
     [ -z "$word" ] || kr_answer "$number" "$component" "$word" </dev/null
   done
+}
+
+kr_report_missing() {
+  local line path
+  line=0
   printf '%s\n' "$KR_ARG_NAMED" | while IFS= read -r path; do
-    number=$((number + 1))
-    [ -z "$path" ] || [ -e "$path" ] || kr_value "missing.$number" yes
+    line=$((line + 1))
+    [ -z "$path" ] || [ -e "$path" ] || kr_value "missing.$line" yes
   done
 }
+
 kr_answer_all
+kr_report_missing
