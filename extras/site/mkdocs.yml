@@ -27,6 +27,7 @@ nav:
       - command.md
       - playbooks.md
       - own-playbook.md
+      - scripts.md
       - clusters.md
       - glossary.md
   - Understand a failure:
@@ -52,8 +53,8 @@ nav:
   - Plays of each playbook: playbooks/
   - Roles: roles/
   - Development:
-      - architecture.md
-      - adding-a-fault.md
-      - lab.md
-      - testing.md
-      - benchmarks.md
+      - development/architecture.md
+      - development/adding-a-fault.md
+      - development/lab.md
+      - development/testing.md
+      - development/benchmarks.md

@@ -3,7 +3,7 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.data_plane [--seed N] [--labs N] [NUMBER …]
 
 Changes 1 to 30 are those of mishaps.py, and 31 to 60 those of stalls.py. Whether the cluster works is decided without
-the product. Prints a row for each change, and the totals; docs/testing.md explains them.
+the product. Prints a row for each change, and the totals; docs/development/testing.md explains them.
 """
 
 from __future__ import annotations
@@ -78,8 +78,8 @@ def works(story: Story, seconds: int) -> bool:
 
 
 def _start(story: Story, name: str, seconds: int) -> bool:
-    """Create a pod on each node and their Service, and tell whether both pods become ready."""
-    create = f"echo {quote(json.dumps(pods_and_service(name)))} | {_KUBECTL} create --validate=false -f -"
+    """Create a pod on each node and their Service, and tell whether all pods become ready."""
+    create = f"echo {quote(json.dumps(pods_and_service(name, story.nodes)))} | {_KUBECTL} create --validate=false -f -"
     return succeeds(
         story, "m1", f"{create} && kubectl wait --for=condition=Ready pod -l app={name} --timeout={seconds}s"
     )

@@ -24,6 +24,9 @@
 - reason: Needs a shutdown whose controller is killed, which tests/scenarios/test_shutdown_interrupted.py plays.
   codes:
     - host.shutdown_waiting
+- reason: Needs a rollback by kubeadm after the new etcd has run, which no progress line leads to. Unit tests judge it from facts.
+  codes:
+    - etcd.older_than_data
 - reason: Only arises during or after a repair, or because the operator asks for something.
   codes:
     - etcd.replacement_unfinished
@@ -55,13 +58,13 @@
     - kubelet.manifests_outdated
     - kubelet.network_differs
     - kubelet.serving_csr_unknown_node
-    - kubelet.version_too_new
     - node.missing
     - node.takes_no_pods
     - node.unlisted_not_ready
     - pki.account_key_lost
     - pki.other_cert_damaged
     - pki.signer_untrusted
+    - runtime.version_unfit
 - reason: A scenario plays its repair for another finding. Unit tests plan it for this one.
   codes:
     - apiserver.encryption_config_missing
@@ -74,7 +77,7 @@
     - pki.cert_not_yet_valid
     - pki.cert_untrusted
     - rbac.bootstrap_rules_missing
-- reason: A torn power cut has left it, and it was repaired there (docs/testing.md). Unit tests judge the log of that member.
+- reason: A torn power cut has left it, and it was repaired there (docs/development/testing.md). Unit tests judge the log of that member.
   codes:
     - etcd.data_inconsistent
 - reason: Reported only, from one value that the probe reads; unit tests judge it.
@@ -132,6 +135,8 @@
   codes: [node.pod_address_shared]
 - reason: It has no repair. An outage of tests/scenarios/reported_by_symptom.py shows it on a lab.
   codes: [workload.deletion_held]
+- reason: It has no repair, and needs a load balancer, which only the layout site has.
+  codes: [workload.load_balancer_down]
 - reason: No scenario has been played yet. Unit tests judge the comparison and plan the restart, which other scenarios make.
   codes:
     - apiserver.cache_outdated

@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shlex
+import sys
 from collections.abc import Collection, Mapping
 from pathlib import Path
 from typing import Any
@@ -16,15 +17,19 @@ from typing import Any
 import yaml
 from ansible import context
 
+from .._backup.keys import is_private_key
 from .._inspect.fencing.power import FENCE_COMMAND
+from .._inspect.site_checks.definitions import is_checks_variable
 from .._repair.phases import PHASE
 from .._repair.registry import KINDS
 from . import call
+from .variables import is_setting
 
 __all__ = [
     "DEFAULT",
     "allowing",
     "another",
+    "argument_list",
     "assignment",
     "is_of_playbook",
     "mention",
@@ -94,6 +99,17 @@ def another(again: Collection[str], playbook: str, **values: str | Collection[st
     return with_values(command, values)
 
 
+def argument_list(command: Collection[str]) -> list[str]:
+    """Return the command for exec. Its program is the one that runs now, which need not be on the PATH."""
+    argv = shlex.split(" ".join(command))
+    called = call.current()
+    if called and called.launcher and argv[:1] == [called.program]:
+        return [*called.launcher, *argv[1:]]
+    if argv[:1] == [_ANSIBLE] and Path(sys.argv[0]).name == _ANSIBLE:
+        return [os.path.abspath(sys.argv[0]), *argv[1:]]
+    return argv
+
+
 def is_of_playbook(again: Collection[str]) -> bool:
     """Tell whether the command is ansible-playbook, which lacks the options of `kuberevive`."""
     return next(iter(again)) == _ANSIBLE
@@ -116,7 +132,9 @@ def playbook_for(kind: str) -> str:
     """Return the playbook that runs this kind of repair and the fewest others, or "" for an unknown kind."""
     if kind not in KINDS:
         return ""
-    name = "fix-apiserver-probes" if kind == "apiserver_probes" else PHASE[KINDS[kind].phase].playbook
+    # The steps that put edits back may come in any later phase.
+    own = {"apiserver_probes": "fix-apiserver-probes", "manifest_edits": "", "kubelet_edits": ""}
+    name = own.get(kind, PHASE[KINDS[kind].phase].playbook)
     return f"playbooks/{name}.yml" if name else f"playbooks/{_REPAIR}"
 
 
@@ -134,7 +152,8 @@ def assignment(name: str, value: str | Collection[str]) -> str:
     if all(re.fullmatch(r"[\w.:/=@+~-]+", each) for each in items):
         return f"{name}={','.join(items)}"
     text = json.dumps(value if isinstance(value, str) else items, ensure_ascii=False)
-    return f'{{"{name}": {"!unsafe " if "{" in text else ""}{text}}}'
+    may_be_template = "{" in text or "#jinja2:" in text
+    return f'{{"{name}": {"!unsafe " if may_be_template else ""}{text}}}'
 
 
 def own_variables(given: str) -> dict[str, Any]:
@@ -170,13 +189,26 @@ def _sets(word: str, name: str) -> bool:
 
 
 def _ours(given: str) -> list[str]:
-    """Split one -e argument into one for each kuberevive_* variable in it. An @file is kept as it is."""
+    """Split one -e argument into one for each of our settings in it. An @file is kept as it is.
+
+    A placeholder stands for what may be a secret, so that the command does not silently run without that setting.
+    """
     if given.startswith("@"):
         return [given]
-    found = own_variables(given).items()
-    if given.startswith("{"):
-        return [json.dumps({name: value}, default=str) for name, value in found]
-    return [f"{name}={shlex.quote(value)}" for name, value in found]
+    repeated = []
+    for name, value in own_variables(given).items():
+        has_key = is_private_key(str(value))
+        if is_checks_variable(name) and value:
+            repeated.append("@CHECKFILE")
+        elif has_key and name == "kuberevive_backup_key":
+            repeated.append(f"{name}=KEYFILE")
+        elif has_key or not is_setting(name):
+            continue
+        elif given.startswith("{"):
+            repeated.append(json.dumps({name: value}, default=str))
+        else:
+            repeated.append(f"{name}={shlex.quote(value)}")
+    return repeated
 
 
 def _repairing(book: str) -> str:

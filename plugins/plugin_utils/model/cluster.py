@@ -10,6 +10,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from .._inspect.addons.addon_facts import AddonFacts
 from .._inspect.apiserver.apiserver import ApiserverFacts
+from .._inspect.apiserver.webhook_servers import ServerFault
 from .._inspect.applications.applications import Applications
 from .._inspect.applications.containers import NodeContainers
 from .._inspect.backup import Backup
@@ -46,6 +47,9 @@ from .._inspect.rbac.rbac import RbacFacts
 from .._inspect.runtime.layers import ImageDamage
 from .._inspect.runtime.runtime import RuntimeFacts
 from .._inspect.site_checks.site import SiteResult
+from .._inspect.upgrade.ahead_programs import Programs
+from .._inspect.upgrade.dropped_files import Accepted
+from .._inspect.upgrade.upgrade import UpgradeFacts
 from .._inspect.volumes.volume_state import VolumeState
 from ..codec import OPTIONAL
 
@@ -122,10 +126,18 @@ class Node:
     paces: dict[str, str] | None = None
     # What decides whether a start of its kubelet does harm; only read for a step that may set one off.
     admission: Admission | None = None
+    # The versions and packages of its kubelet and containerd; only read if a fact hints that they do not fit.
+    programs: Programs | None = field(default=None, metadata=OPTIONAL)
     # What its components wait for; only measured if their slowness would explain a failure.
     waits: Waits | None = field(default=None, metadata=OPTIONAL)
+    # What its programs accept of the edits that an upgrade has dropped; only read if there are any.
+    dropped: Accepted | None = field(default=None, metadata=OPTIONAL)
     # The containers of its applications; only read while the API cannot tell which workloads run.
     containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
+    # The versions of its programs, and kubeadm's directories; only read if there are signs of an upgrade.
+    upgrade: UpgradeFacts | None = field(default=None, metadata=OPTIONAL)
+    # CONFIGURATION/WEBHOOK -> why this master cannot call it; only tried for webhooks that fail closed.
+    webhook_faults: dict[str, ServerFault] | None = field(default=None, metadata=OPTIONAL)
 
     def seen(self, layer: str) -> datetime | None:
         """Return the time at which the layer was read."""

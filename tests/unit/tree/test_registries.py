@@ -23,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.commo
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.certificates import RENEW_WITHIN
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pki.lost_keys import TO_NEW, TO_OLD
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.pods.pod_choice import REPLACE_PODS
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.upgrade.progress import FINISH, GO_BACK
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS, STOP_UNIT, TAKE_BACK
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.restore_choices import (
@@ -142,6 +143,7 @@ def test_every_consent_that_a_repair_asks_for_can_be_given_and_every_one_is_aske
     asked |= {name for path in (PLUGINS / "plugin_utils").rglob("*.py") for name in _looked_up(path)}
     # Constants that other functions ask for.
     asked |= {REPLACE_PODS, TO_NEW, TO_OLD, OF_DAMAGED, UNPROTECTED, END_MAINTENANCE, REGISTER, COPY_SECRET}
+    asked |= {FINISH, GO_BACK}
     asked |= {STOP_UNIT, TAKE_BACK, _LEFTOVER, *(row.consent for row in kernel_plan._ROWS if row.consent)}
     assert asked ^ set(CONSENTS) == set()
 
@@ -176,15 +178,9 @@ def test_consents_are_explained() -> None:
 
 def test_what_a_stopped_unit_does_to_the_cluster_is_asked_by_checks_that_are_vital() -> None:
     vital = {each.code for each in engine.CHECKS if each.vital}
-    text = (
-        (ROOT / "docs" / "report.md")
-        .read_text(encoding="utf-8")
-        .partition("\n`host.service_disabled` is not vital.")[2]
-    )
-    named = re.findall(r"`(\w+\.\w+)`", text.partition("\n\n")[0])
-    assert "host.service_disabled" not in vital
-    assert len(named) == 5
-    assert set(named) <= vital
+    assert "host.service_disabled" not in vital  # it is about the next boot
+    assert {"kubelet.down", "runtime.down"} <= vital
+    assert {"etcd.member_unreachable", "apiserver.not_ready", "controllers.lease_stale"} <= vital
 
 
 def test_what_is_vital_is_covered_only_by_what_is_vital_itself_and_asked_of_the_same_nodes() -> None:

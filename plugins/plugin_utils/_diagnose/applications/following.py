@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from urllib.parse import urlsplit
 
 from ...model import Cluster, Finding
+from ..apiserver.webhooks import unanswered
 from ..common.failure_rules import search
 from ..common.health_tests import BREAKS, shown_by
 from ..common.shared_causes import NO_POD_STARTS
@@ -74,8 +75,9 @@ def _dead_webhooks(cluster: Cluster) -> list[str]:
 
 
 def _crashing_backend(service: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
-    """Return the finding about a workload behind the Service that crashes by itself. A webhook may block any other."""
-    crashing = (_about(server, findings) for server in behind_service(service, cluster) if server.error.ending)
+    """Return the finding about a workload behind the Service that fails by itself. A webhook may block any other."""
+    servers = (server for server in behind_service(service, cluster) if server.error.ending or server.lacks_image)
+    crashing = (_about(server, findings) for server in servers)
     return next((finding for finding in crashing if finding and not finding.cause), None)
 
 
@@ -90,7 +92,10 @@ def cause_of(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
         return certain
     if cause := _of_servers(account.workload.object, findings, cluster):
         return cause
-    return None if account.is_unrelated else next(_likely(account, others, cluster), None)
+    is_unexplained_stop = account.standstill == "critical" and not account.own_fault
+    if account.is_unrelated and not is_unexplained_stop:
+        return None
+    return next(_likely(account, others, cluster), None)
 
 
 def _of_servers(name: str, findings: Sequence[Finding], cluster: Cluster) -> Finding | None:
@@ -116,10 +121,14 @@ def _certain(account: Account, findings: Sequence[Finding], cluster: Cluster) ->
     for node in (node for node in workload.unready_on if node in silent_nodes(cluster)):
         yield from (finding for finding in findings if finding.object == f"node/{node}")
         yield from _on(node, _OF_SILENCE, findings, cluster)
+    if pod is not None and not pod.node:  # its volume is on that node
+        yield from _on(account.faulty_node, _OF_SILENCE, findings, cluster)
     if pod is not None and pod.node and not any(c.running_since or c.waits.endswith("BackOff") for c in pod.containers):
         yield from _on(pod.node, _OF_A_NODE, findings, cluster)
     if webhook := webhook_in(account.error.text):
         yield from (f for f in findings if f.code.startswith("apiserver.webhook") and webhook in f.summary)
+        if any(dead.name == webhook for dead in unanswered(cluster)):
+            yield from (finding for finding in findings if finding.code == "apiserver.webhook_unavailable")
     if pod is None or not (pod.node or account.error.text):
         yield from (finding for finding in findings if finding.code in _OF_CONTROLLERS)
 

@@ -399,7 +399,7 @@
   pattern: '(?:open|stat|lstat|mkdir) (?P<subject>[^\s:]+): no such file or directory'
   check: file
   cause: "{place} names {what}"
-  advice: correct the path or create the file; a pod also needs a volume and a mount that contain it
+  advice: correct the path or create the file; a pod needs it in a mounted volume, or as a key of a mounted Secret or ConfigMap
   sample: '"command failed" err="open /etc/kubernetes/tokens.csv: no such file or directory"'
 - name: file_is_directory
   pattern: '(?:read|open) (?P<subject>/[^\s:]+): is a directory'
@@ -1248,6 +1248,15 @@
 - name: issuer_unknown
   pattern: 'unable to get issuer certificate'
   sample: "curl: (60) SSL certificate problem: unable to get issuer certificate"
+- name: cri_version_unknown # also if the runtime has no CRI at all
+  pattern: 'unknown service runtime\.v1'
+  sample: "failed to run Kubelet: rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService"
+- name: dockershim_removed
+  pattern: 'runtime endpoint address was not specified|dockershim is not supported'
+  sample: "failed to validate kubelet flags: the container runtime endpoint address was not specified or empty"
+- name: image_schema_1
+  pattern: 'Pulling Schema 1 images|manifest\.v1\+prettyjws'
+  sample: "failed to get converter: Pulling Schema 1 images have been deprecated and disabled by default since containerd v2.0"
 - name: nobody_answers # no such name, no route, refused, or timed out
   pattern: 'curl: \((?:6|7|28)\)'
   sample: "curl: (7) Failed to connect to 10.0.0.2 port 2380"

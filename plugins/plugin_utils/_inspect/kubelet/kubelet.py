@@ -8,6 +8,7 @@ from typing import Any
 
 import yaml
 
+from ...codec import OPTIONAL
 from ..edits.ending import Ending, ending_of
 from ..excerpt import excerpt
 from ..host.units import enablement
@@ -31,6 +32,8 @@ from ..text.kubeconfig import Kubeconfig, User, read_kubeconfig
 from ..text.logs import lines
 from ..text.paths import is_inside
 from ..text.yaml_text import first_yaml
+from ..upgrade.dropped_files import ReplacedFile, parse_replaced
+from ..upgrade.upgrade import UpgradeSigns, parse_signs
 from .earlier_node_names import NODE_PREFIX, older_names
 from .kubelet_state import Checkpoint, checkpoints
 from .static_pods import StaticPod, static_pods
@@ -176,8 +179,11 @@ class KubeletFacts:
     cgroup_drivers: tuple[str, ...] = ()
     # None unless several pods were started again lately.
     churn: Churn | None = None
+    # The files of which kubeadm has a recent copy, because an upgrade has replaced them.
+    replaced: tuple[ReplacedFile, ...] = field(default=(), metadata=OPTIONAL)
     needs: PodNeeds = field(default_factory=PodNeeds)
     ending: Ending = field(default_factory=Ending)
+    upgrade: UpgradeSigns = field(default_factory=UpgradeSigns, metadata=OPTIONAL)
 
     @property
     def healthy(self) -> bool:
@@ -278,8 +284,10 @@ def _running(section: Section) -> KubeletFacts:
         has_cgroup_v2=bool(section.value("cgroup_v2")),
         cgroup_drivers=section.all("cgroup_driver"),
         churn=parse_churn(section),
+        replaced=parse_replaced(section),
         needs=needs,
         ending=ending_of(section, "journal", is_unit=True),
+        upgrade=parse_signs(section),
     )
 
 

@@ -24,6 +24,8 @@ from ..._repair.step_report import StepReport, Wait
 from ..._run import rerun
 from ...model import Cluster, Diagnosis, Finding
 from ..consequences import walk
+from ..data.repairs import Repairs
+from ..data.shapes import SummaryData
 from ..entries import PLAN, PROBLEMS, Entry, Section, Writer
 from ..no_cause import NoCause
 from ..numbering import Numbering
@@ -34,6 +36,7 @@ from ..summary.glance import certificates, glance
 from ..summary.next_steps import chores, next_steps
 from ..summary.opening import Opening, opening
 from ..summary.to_do import to_do
+from ..summary.upgrade_text import UpgradeText, upgrade_text
 from ..terminal import command, plain
 from ..what_changed import what_changed
 from .changes import Past, change_timelines
@@ -110,6 +113,8 @@ class Page:
     no_cause: NoCause | None = None
     # The required URLs, and the containers on the nodes.
     customers: list[Section] = field(default_factory=list)
+    # The versions, while an upgrade is not complete.
+    upgrade: UpgradeText | None = None
 
 
 def page_of(
@@ -176,19 +181,20 @@ def page_of(
         workloads=None if container_census(observed[1]) else census(*observed),
         customers=customer_sections(observed[1], writer.names, _WORKLOADS),
         no_cause=no_cause,
+        upgrade=upgrade_text(observed[1], writer.names),
         accepted=writer.accepted(diagnosis),
         reboot=as_rows(diagnosis.outlook, writer.names) if isinstance(diagnosis, RebootDiagnosis) else (),
     )
 
 
-def summary_of(page: Page) -> dict[str, Any]:
+def summary_of(page: Page, repairs: Repairs) -> SummaryData:
     """Return the page's first lines and all that is to be done, for report.json."""
     entries = (page.next_step, *page.to_do) if page.next_step else ()
     return {
         "state": page.opening.state,
         "problems": [each.text for each in page.opening.problems],
         "applications": page.opening.applications,
-        "to_do": [{"text": each.text, "command": " ".join(each.command)} for each in entries],
+        "to_do": [repairs.to_do(each.text, each.command, each.host) for each in entries],
     }
 
 

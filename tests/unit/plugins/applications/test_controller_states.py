@@ -100,8 +100,8 @@ def test_a_database_without_any_pod_is_down_after_an_outage(status, says):
 def test_without_an_outage_it_is_counted_and_named():
     cluster = read(database(Site(), SINCE_THE_BOOT).workload("Deployment", "db/operator", {}))
     counted = census(diagnosed(cluster), cluster)
-    assert (diagnosed(cluster).findings, counted.sentence, counted.down) == (
-        (),
+    assert ([finding.summary for finding in diagnosed(cluster).critical], counted.sentence, counted.down) == (
+        ["Cluster db/pg has 0 of 2 ready pods: pods are not created"],
         "1 of 2 workloads run",
         "db/pg is down.",
     )
@@ -111,7 +111,8 @@ def test_a_database_that_was_created_after_the_outage_is_not_blamed_on_it():
     site = rebooted().custom(
         "Cluster", "db/pg", {"instances": 2}, created=60, conditions=[condition("Ready", False, 60)]
     )
-    assert found(site) == []
+    assert found(site) == ["Cluster db/pg has 0 of 2 ready pods: pods are not created"]
+    assert not diagnosed(read(site)).critical
 
 
 @pytest.mark.parametrize("since", [BOOT - 60, BOOT - 600])
@@ -221,6 +222,18 @@ def test_a_demoted_primary_is_ready_as_soon_as_it_says_so(code, ready):
     assert (facts.workloads == ()) is ready
 
 
+@pytest.mark.parametrize(
+    ("runs", "api_ago", "ready"),
+    [(300, 60, True), (300, 20, True), (300, 340, False), (300, 5, False), (40, 60, False)],
+    ids=["ended by its return", "ended without it", "began after it", "started before it", "a short run"],
+)
+def test_one_failure_in_an_outage_of_the_api_is_no_crash_loop(runs, api_ago, ready):
+    site = Site().pod("db/pg-1", owner="Cluster/pg", **between_crashes([runs + 30, 15], runs=runs))
+    api = Api(lambda paths: [*map(site.short_rows, paths)], site.wholes, site.states)
+    facts = gather(api, Query(restarted={"db/pg-1": NOW - 360}, now=NOW, api_started=NOW - api_ago))
+    assert (facts.workloads == ()) is ready
+
+
 def test_an_only_instance_has_nobody_to_hand_over_to():
     site = database(rebooted(), SINCE_THE_BOOT, instances=1).pod("db/pg-1", owner="Cluster/pg", **restarted(20, 0))
     assert len(found(site)) == 1
@@ -243,7 +256,7 @@ def test_a_required_machine_stands_for_its_instance(name, pod, findings):
 def test_a_required_resource_stands_for_its_stateful_set(pod, findings):
     site = Site().custom("Store", "db/main", {}, None).workload("StatefulSet", "db/idle", owner="Store/main")
     site.workload("StatefulSet", "db/store-main", pod, owner="Store/main").workload("Deployment", "db/x", wanted=1)
-    assert len(found(site, "store/db/main")) == findings
+    assert sum(summary.startswith("the required") for summary in found(site, "store/db/main")) == findings
 
 
 @pytest.mark.parametrize(
@@ -327,7 +340,7 @@ def test_many_healthy_controllers_cost_one_list():
         site.controller("controllerrevisions", f"vm/start{number}", owner=f"Machine/m{number}")
         site.pod(f"vm/launcher{number}", owner=f"Instance/m{number}")
     read(site)
-    assert site.asked[12:] == ["/apis/example.org/v1/clusters?resourceVersion=0&includeObject=Object"]
+    assert site.asked[13:] == ["/apis/example.org/v1/clusters?resourceVersion=0&includeObject=Object"]
 
 
 def test_only_numbers_times_and_known_words_leave_the_node(tmp_path, shell):

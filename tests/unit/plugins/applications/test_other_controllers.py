@@ -145,7 +145,8 @@ def test_a_rollout_is_one_workload_and_can_be_required():
 @pytest.mark.parametrize("name", ["db/pg", "pod/db/pg-1"])
 @pytest.mark.parametrize(("pod", "findings"), [({}, 0), ({"unready": DAY}, 1)])
 def test_an_operators_workload_and_its_single_pod_can_be_required(name, pod, findings):
-    assert len(down(Site().pod("db/pg-1", owner="Cluster/pg", **pod).read(required_workloads=[name]))) == findings
+    cluster = Site().pod("db/pg-1", owner="Cluster/pg", **pod).read(required_workloads=[name])
+    assert sum(finding.code == "workload.required_down" for finding in diagnosed(cluster).critical) == findings
 
 
 TASKS = {
@@ -255,7 +256,7 @@ def test_pods_whose_names_were_shortened_cost_no_further_table(kind, length):
     label, prefix = ("pod-template-hash", "-5d4f7c9b8d-") if kind == "Deployment" else ("controller-revision-hash", "-")
     site = Site().workload(kind, f"shop/{name}", wanted=1, ready=1)
     site.pod(f"shop/{(name + prefix)[:58]}b2c4d", about={"labels": {label: "5d4"}}).read()
-    assert len(site.asked) == 12
+    assert len(site.asked) == 13
 
 
 def test_a_failed_task_of_an_old_controller_is_no_finding_hours_after_an_outage():

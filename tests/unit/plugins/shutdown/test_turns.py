@@ -88,6 +88,38 @@ def test_a_chain_of_servers_stops_from_its_top():
     assert found == {"desk": 0, "db": 0, "samba": 1, "share": 2, "engine": "storage"}
 
 
+def test_the_replicas_of_a_database_stop_after_its_primary_and_before_their_storage():
+    servers = [pod(name, "nfs4") for name in ("db-1", "db-2", "db-13", "cache-0", "db-pooler-1")]
+    surveys = (*servers, pod("db-3", space="other"), _SHARE)
+    found = turns(surveys, PodFacts(primaries={"0-db-2", "0-ended-1"}), (), ())
+    later = {uid: turn for uid, turn in found.items() if turn}
+    assert later == {"0-db-1": 1, "0-db-13": 1, "0-share": 2}
+
+
+@pytest.mark.parametrize(("volume", "last_round"), [(_LONGHORN, 0), (_RBD, 0), ("nfs4", 1), ("nfs4", 2)])
+def test_a_replica_that_joins_late_does_not_stop_together_with_its_storage(volume, last_round):
+    surveys = (pod("db-1", volume), pod("db-2", volume), _SHARE, _ENGINE)
+    assert turns(surveys, PodFacts(primaries={"0-db-1"}), (), (), last_round)["0-db-2"] == 0
+
+
+def test_a_replica_stops_before_a_primary_that_provides_its_volume():
+    surveys = (pod("files-0", _LONGHORN, ports=(2049,)), pod("files-1", "nfs4"), pod("web", "nfs4"))
+    assert turns(surveys, PodFacts(primaries={"0-files-0"}), (), ()) == {"0-files-0": 1, "0-files-1": 0, "0-web": 0}
+
+
+def test_a_label_that_all_servers_have_does_not_hide_the_primary():
+    rows = (
+        f"row uid={uid}&namespace=shop&name={uid}&claim=data&label=master&label={role}"
+        for uid, role in (("db-1", "primary"), ("db-2", "replica"))
+    )
+    assert pod_facts_in("\n".join((*rows, *["@code=200"] * 3))).primaries == {"db-1"}
+
+
+def test_servers_that_all_have_the_label_of_a_primary_stop_together():
+    found = turns((pod("index-0"), pod("index-1")), PodFacts(primaries={"0-index-0", "0-index-1"}), (), ())
+    assert set(found.values()) == {0}
+
+
 def test_a_share_manager_without_a_client_still_stops_before_its_disk():
     assert turns_of(_SHARE, _ENGINE) == {"share": 1, "engine": "storage"}
 
@@ -147,11 +179,21 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
     lists = {
         "pods": [
             {
-                "metadata": {"uid": "0-a", "ownerReferences": owners},
-                "spec": {"initContainers": starters},
+                "metadata": {
+                    "uid": "0-a",
+                    "namespace": "shop",
+                    "name": "pg-1",
+                    "ownerReferences": owners,
+                    "labels": {"app": "pg", "a.io/role": "primary"},
+                },
+                "spec": {"initContainers": starters, "volumes": [{"persistentVolumeClaim": {"claimName": "pg-1"}}]},
                 "status": {"podIPs": [{"ip": "10.244.0.5"}]},
             },
-            {"metadata": {"uid": "0-b"}, "spec": {"hostNetwork": True}, "status": {"podIPs": [{"ip": "10.0.0.21"}]}},
+            {
+                "metadata": {"uid": "0-b", "labels": {"role": "master"}},
+                "spec": {"hostNetwork": True},
+                "status": {"podIPs": [{"ip": "10.0.0.21"}]},
+            },
         ],
         "services": [{**named, "spec": {"clusterIP": "10.96.0.9", "clusterIPs": ["10.96.0.9"]}}],
         "endpoints": [{**named, "subsets": [{"notReadyAddresses": [{"targetRef": {"uid": "0-b"}}]}]}],
@@ -169,5 +211,6 @@ def test_the_facts_of_the_api_are_picked_on_the_node(shell):
         {"0-a": ("proxy",)},
         {"10.244.0.5": ("0-a",), "10.96.0.9": ("0-b",)},
         {"0-a": "postgresql.cnpg.io/v1"},
+        {"0-a"},
     )
     assert pod_facts_in("row uid=0-a\n@code=000") is None
