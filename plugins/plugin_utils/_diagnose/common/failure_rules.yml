@@ -1148,7 +1148,7 @@
     - '(?i:\bcorrupt(?:ed)? (?:database|wal|log|journal|segment|index|page|record)\b)'
   sample: 'FATAL:  lock file "postmaster.pid" is empty'
 - name: database_only_echoes # the answer to a client, or an operator's remark, while the database fails for another reason
-  pattern: 'the database system is |process exited with|DB not available|\] Aborting$'
+  pattern: 'the database system is |process exited with|: exit status \d+$|DB not available|\] Aborting$'
   sample: "FATAL: the database system is starting up"
 
 # Details of an error.

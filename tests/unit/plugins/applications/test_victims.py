@@ -483,3 +483,10 @@ def test_the_log_of_a_failed_job_is_read():
 
     assert to_read(with_dump(erp({}))) == ["erp/pg-0", "erp/dump-9-0"]
     assert to_read(with_dump(after_cut())) == ["erp/dump-9-0"]
+
+
+@pytest.mark.parametrize("remark", ["error received after stop sequence was engaged", "unretryable", "child has ended"])
+def test_the_error_of_a_server_comes_before_the_exit_status_that_its_supervisor_logs(remark):
+    cause = 'FATAL: could not open directory "pg_tblspc": No such file or directory'
+    cluster = after_cut().workload("Deployment", "erp/front", crashes(cause, f"ERROR: {remark}: exit status 1")).read()
+    assert finding_about(cluster, FRONT).summary.endswith(cause)
