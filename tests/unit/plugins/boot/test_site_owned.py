@@ -227,6 +227,7 @@ def test_only_a_line_that_the_boot_has_read_is_a_survived_risk(tmp_path, is_old)
 def test_a_new_kubelet_that_refuses_cgroup_v1_is_named(version, has_v2, line, is_refused):
     cluster = with_text(lab(), "/var/lib/kubelet/config.yaml", "", line)
     cluster = changed(cluster, "w1", "kubelet", version=version, has_cgroup_v2=has_v2)
+    cluster = changed(cluster, "m1", "rbac", version=version.removeprefix("v"))  # or the kubelet would be too new
     assert any(re.match("critical .*does not start with cgroup v1", said) for said in answer(cluster)) == is_refused
     assert ("+ failCgroupV1: false" in changes(cluster)) == is_refused
 

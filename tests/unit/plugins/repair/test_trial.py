@@ -232,11 +232,13 @@ def test_no_repair_of_members_data_or_keys_is_on_trial():
     modules = {name: kind.apply_module().__name__ for name, kind in registry.KINDS.items() if kind.apply}
     on_trial = {kind for kind, module in modules.items() if trial.__name__ in imported_by(module)}
     tested_elsewhere = {"firewall_allow", "runtime_cgroup", "webhook_restore"}
-    general_remedies = {"config_correct", "bridge_address", "holder_remove"}
+    general_remedies = {"config_correct", "bridge_address", "holder_remove", "manifest_edits", "kubelet_edits"}
     # One table has all lost files, and only those with the consent config.recreate are on trial.
     recreating = {kind for kind in ROWS if "config.recreate" in registry.KINDS[kind].doc}
     assert recreating == {"unit_restore", "runtime_config", "kubelet_config", "kubelet_flags_file"}
     assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies, *ROWS, "trial_close"}
     for kind in (*(on_trial - ROWS.keys()), *recreating, *FURTHER_CORRECTION_KINDS):
-        assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
+        # Like config_revert, it may change etcd's manifest. test_dropped_edits.py shows that it never moves the data.
+        if kind != "manifest_edits":
+            assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
         assert not {"etcd", "pki", "encryption", "certificates", "nodes"} & {*modules[kind].split(".")}
