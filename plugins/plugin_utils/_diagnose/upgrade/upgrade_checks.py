@@ -91,6 +91,7 @@ def manifests_outdated(node: Node, cluster: Cluster) -> Verdict:
 @check(
     "etcd.older_than_data",
     headline="etcd is older than its data",
+    layer="kubelet",
     on="masters",
     needs=("kubelet", "etcd"),
     at_boot="stays",
