@@ -21,6 +21,7 @@ kr_is_run_file() {
     addon-*.json | etcd-record-*.json | extension-apiserver-authentication.json | kubeadm-config.json) ;;
     node-*.json | pod-*.json | secret-*.json | volumeattachment-*.json) ;;
     etcd-copy | etcd-member.sha256 | etcd-owners | etcd-snapshot.db | etcd-snapshot.db.part*) ;;
+    kubeadm-upgrade-*.log* | patches) ;;
     bridge-address | firewall-close* | image-*.tar | unfinished-* | work | work.*[0-9]) ;;
     *) return 1 ;;
   esac

@@ -34,17 +34,17 @@ kr_write_patch() {
 
 kr_has_printed() { [ -s "$KR_OUTPUT.exit" ] || { kr_largest "$KR_OUTPUT"; [ "$KR_DONE" != "$1" ]; }; }
 
-# kr_run_kubeadm UNIT ARG…: run kubeadm to its end, and return its exit code. The unit then flushes kubeadm's files.
+# kr_run_kubeadm TRY ARG…: run kubeadm to its end, and return its exit code. Its unit then flushes kubeadm's files.
 kr_run_kubeadm() {
-  local unit said
-  unit=$1
+  local try said
+  try=$1
   shift
   rm -f "$KR_OUTPUT.exit"
   # shellcheck disable=SC2016 # a script of its own
   printf '%s\n' 'log=$1 conf=$2; shift 2; "$@" >"$log" 2>&1; code=$?' \
     'timeout 120 sync -f "$conf" /var/lib/kubelet; echo "$code" >"$log.exit"' >"$KR_OUTPUT.sh" &&
     true >"$KR_OUTPUT" || kr_fail "could not write to $KR_BACKUP"
-  said=$(kr_limit 20 systemd-run --no-block --unit "$unit" --setenv "PATH=$PATH" \
+  said=$(kr_limit 20 systemd-run --no-block --unit "kuberevive-upgrade-$$-$try" --setenv "PATH=$PATH" \
     /bin/sh "$KR_OUTPUT.sh" "$KR_OUTPUT" "$KR_ARG_CONF_DIR" "$KR_KUBEADM" "$@" 2>&1) ||
     kr_fail "systemd did not start kubeadm: $said"
   until [ -s "$KR_OUTPUT.exit" ]; do
@@ -100,7 +100,7 @@ fi
 kr_journal "$kr_command"
 # kubeadm gives its test Job 15 seconds, which a cluster that has just come back may miss.
 for kr_attempt in 1 2 3 4; do
-  ! kr_run_kubeadm "kuberevive-upgrade-$$-$kr_attempt" "$@" --kubeconfig "$KR_CONF" || break
+  ! kr_run_kubeadm "$kr_attempt" "$@" --kubeconfig "$KR_CONF" || break
   [ "$kr_attempt" -lt 4 ] && grep -qaE 'ERROR (CreateJob|ControlPlaneNodesReady)' "$KR_OUTPUT" || kr_kubeadm_failed
 done
 kr_did "ran $kr_command to its end"
