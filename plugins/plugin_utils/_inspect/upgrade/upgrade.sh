@@ -2,7 +2,7 @@
 # Reports the versions of the node's programs, and kubeadm's directories. With KR_ARG_ASKS_API, also the versions in
 # kubeadm-config and in the images of the add-ons. KR_ARG_DATA_DIR is etcd's, if known. Changes nothing.
 # Needs: api.sh etcd_files.sh fields.sh programs.sh
-# Requires: admin_conf asks_api conf_dir data_dir is_master
+# Requires: admin_conf asks_api ca conf_dir data_dir is_master
 # shellcheck disable=SC2034 # for lib.sh
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
 KR_NOW=$(date +%s)

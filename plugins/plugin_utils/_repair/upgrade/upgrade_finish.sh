@@ -2,7 +2,7 @@
 # Runs `kubeadm upgrade node`, or with KR_ARG_APPLIES `kubeadm upgrade apply KR_ARG_VERSION`, as a unit of its own: a
 # lost connection must not stop kubeadm between two moves. KR_ARG_PATCHES has lines "COMPONENT BASE64".
 # Writes only: the instance configuration of the kubelet, if kubeadm needs it. kubeadm saves what it replaces itself.
-# Needs: admin.sh fields.sh programs.sh upgrade_signs.sh
+# Needs: admin.sh programs.sh upgrade_signs.sh
 # Requires: applies conf_dir cri_socket data_dir kept node patches pods version
 KR_INSTANCE=/var/lib/kubelet/instance-config.yaml
 

@@ -30,6 +30,7 @@ YES_OR_NO = {
     "Receipt.is_unreadable": "from the listing of the location, which has the name of each receipt",
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",
+    "InstalledPackage.can_hold": "only decides whether the advised command first installs versionlock",
     "Pod.has_finalizers": _OF_POD,
     "Pod.awaits_kubelet": _OF_POD,
     "BoundPod.is_deleted": _OF_POD,
