@@ -41,7 +41,7 @@ STAGES = (
 # The folders of _diagnose. Each imports only those before it; the files at its top may import all.
 SUBJECTS = (
     *("common", "views", "edits", "workloads", "scheduling", "host", "health_tests", "controllers", "logs"),
-    *("applications", "apiserver", "experiments"),
+    *("apiserver", "applications", "experiments"),
     *("pki", "kubelet", "runtime", "network", "etcd", "encryption", "upgrade", "addons", "pods", "volumes", "fencing"),
     *("settings", "holders", "nodes", "packets", "paths", "rbac", "comparisons", "progress", "boot", "cold"),
 )
