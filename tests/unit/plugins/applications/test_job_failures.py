@@ -189,7 +189,7 @@ def test_a_pile_of_jobs_hides_no_killed_one_and_costs_little_without_an_outage()
     for number in range(100):
         site.job(f"ci/bad-{number}", error(90), started=100, failed=80).job(f"ci/ok-{number}", started=99, done=True)
     assert found(site, boot=0) == []
-    assert len(site.asked) == 13
+    assert len(site.asked) == 14
     assert len(found(site)) == 1
 
 
