@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
@@ -18,6 +17,7 @@ from functools import partial
 import pytest
 
 from kr_lab.cluster import kubectl
+from kr_lab.host import remove_tree
 from kr_lab.node import node_sh
 from kr_lab.orders import judge, steady_load
 from kr_lab.state import load
@@ -84,7 +84,7 @@ def configure(lab):
 
 def with_a_backup(site):
     """Make a backup with a new key. Return the story whose runs know it, and the run."""
-    shutil.rmtree(site.out / "backups", ignore_errors=True)
+    remove_tree(site.out / "backups")
     (site.out / "backup.key").unlink(missing_ok=True)
     story = replace(site, backup=())
     make_key(story)
