@@ -19,10 +19,8 @@ from .sections import ask_sections
 __all__ = ["public_names", "started_pods", "unread_pods", "with_logs"]
 
 _MOST_NAMES = 2000
-_QUOTING = (
-    "workload.down",
-    "workload.job_failed",
-)  # these quote a line even as warnings, if the workload has ever worked
+# These findings quote a line even as warnings, if the workload has ever worked.
+_QUOTING = ("workload.down", "workload.job_failed")
 
 
 def public_names(cluster: Cluster) -> str:
