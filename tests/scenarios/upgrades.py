@@ -24,11 +24,11 @@ from kr_lab.cuts import Cut, Cuts, kept_cuts
 from kr_lab.host import LabError
 from kr_lab.state import load
 from kr_lab.store import open_store
-from scenarios.applications import true_consents
 from scenarios.causes import steps_of
 from scenarios.data_plane import works
 from scenarios.memory import commit_of
 from scenarios.nodes import forget
+from scenarios.outage_series import true_consents
 from scenarios.recovery import KEPT, ends_well, is_kept, on_a_lab, repaired
 from scenarios.results import RESULTS, append_row, new_try
 from scenarios.runs import Run
