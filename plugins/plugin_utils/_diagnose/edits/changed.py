@@ -27,6 +27,15 @@ _LAYERS = {
 }
 # An object of the API causes these findings, and no file of the node that reports them.
 _OF_OBJECTS = ("node.none_schedulable", "controllers.pods_denied")
+# These findings tell what an upgrade has left. The lines that kubeadm has changed are not their cause.
+_OF_UPGRADES = (
+    "kubelet.upgrade_unfinished",
+    "kubelet.manifests_outdated",
+    "kubelet.manifest_edits_dropped",
+    "kubelet.settings_dropped",
+    "kubelet.version_too_new",
+    "runtime.version_unfit",
+)
 # A pod may start in spite of these findings, so they can come from an edit with which pods have started.
 _BEYOND_A_START = ("node.takes_no_pods", "node.logs_unavailable", "node.pods_killed", "runtime.image_missing")
 _FIRST_START = "--initial-cluster"  # a running etcd ignores these flags, and replacing a member sets them
@@ -69,7 +78,7 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
     roots: dict[str, list[Finding]] = {}
     for finding in findings:
         is_of_component = any(_layer(finding) in each for each in _LAYERS.values())
-        is_of_component = is_of_component and finding.code not in _OF_OBJECTS
+        is_of_component = is_of_component and finding.code not in (*_OF_OBJECTS, *_OF_UPGRADES)
         if finding.cause in ("", finding.id) and is_of_component and "_cert_" not in finding.code:
             roots.setdefault(finding.host, []).append(finding)
     causes = {finding.cause for finding in findings}

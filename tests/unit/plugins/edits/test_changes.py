@@ -325,6 +325,13 @@ def test_a_change_is_not_blamed_for_what_it_cannot_cause(run):
         assert with_changes((finding,), only_dated) == (finding,)
 
 
+@pytest.mark.parametrize("code", ["upgrade_unfinished", "manifests_outdated", "settings_dropped", "version_too_new"])
+def test_no_edit_is_blamed_for_what_an_upgrade_has_left(run, code):
+    left = Finding(f"kubelet.{code}", "m1", "warning", "it has stopped", (API,))
+    down = Finding("apiserver.down", "m1", "critical", "down", cause="pki.cert_unreadable@m1")
+    assert with_changes((left, down), run.read_history()) == (left, down)
+
+
 def test_a_manifest_that_a_repair_holds_was_not_edited(run):
     held = "/etc/kubernetes/kuberevive-held/kube-apiserver.yaml"
     cluster = run.read_history()
