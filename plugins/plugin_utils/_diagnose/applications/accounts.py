@@ -15,10 +15,10 @@ from ..common.failure_rules import first_of, search
 from ..views.last_shutdown import last_shutdown, ran_before
 from ..views.leases import heartbeats
 from .last_error import LastError, last_error
-from .onset import Onset, has_started, onset
+from .onset import SAME_MOMENT, Onset, has_started, onset
 from .outage_blame import HOUR, Failure, outage_during, outage_not_ruled_out, own_fault_proof
 from .outages import DAY, has_had_outage, kubelet_started, outages
-from .recorded import dated_outages, last_boot, recorded
+from .recorded import last_boot, recorded, shutdown_and_outages
 from .silence import host_of, silent_nodes
 from .start_order import is_deadlocked, waiting_for_peer
 from .switchover import is_switching_over
@@ -28,8 +28,6 @@ __all__ = ["Account", "account_of", "accounts", "holding_finalizers", "nothing_f
 _CLEAN_UP = 60  # seconds in which a kubelet kills the containers of a deleted pod, and unmounts its volumes
 _STARTING = 300  # seconds for which a new pod without an error is on its way
 _QUIET_START = 60  # seconds for which a workload whose pod starts without an error gets no warning
-_AT_ONCE = 10  # seconds by which two records of the same moment may differ
-_PULL = re.compile(r"pull(?:ing| and unpack)? image|ErrImagePull|ImagePullBackOff|/manifests/")
 _BEING_MADE = ("", "ContainerCreating", "PodInitializing")  # why a container waits that has no error
 _CUT_OFF = ("Unknown", "ContainerStatusUnknown")  # how a container ends that its node has lost
 
@@ -83,7 +81,9 @@ class Account:
         """Tell whether the pod's image cannot be pulled. After a boot, its status may only show an old back-off."""
         if self.pod is None:
             return False
-        return "ImagePull" in self.pod.status or (not self.error.is_logged and bool(_PULL.search(self.error.text)))
+        return "ImagePull" in self.pod.status or (
+            not self.error.is_logged and bool(search(self.error.text, "pull_fails"))
+        )
 
     @property
     def is_unrelated(self) -> bool:
@@ -198,7 +198,7 @@ def _without_pod(workload: Workload, facts: Applications, cluster: Cluster) -> A
     """Account for a workload whose controller has not created all pods."""
     if workload.has_stopped:  # on purpose, unless that was in an outage
         since = workload.unavailable_since
-        during = (outage.name for outage in dated_outages(cluster) if outage.began <= since <= outage.ended)
+        during = (outage.name for outage in shutdown_and_outages(cluster) if outage.began <= since <= outage.ended)
         return Account(workload, None, since, outage=next(during, ""))
     event = next(iter(workload.events), None)
     last_try = event.last if event else 0
@@ -277,7 +277,7 @@ def _has_never_run(workload: Workload, failure: Failure) -> bool:
     if workload.kind not in BUILT_IN:  # an operator takes a while to create its first pod
         return 0 < failure.since < workload.created + _STARTING
     is_single = workload.kind == "Deployment" and workload.wanted == 1
-    return is_single and 0 < workload.unavailable_since <= workload.created + _AT_ONCE
+    return is_single and 0 < workload.unavailable_since <= workload.created + SAME_MOMENT
 
 
 def _has_worked(pod: Pod, began: Onset, runs: NodeRuns | None) -> bool:
@@ -286,7 +286,7 @@ def _has_worked(pod: Pod, began: Onset, runs: NodeRuns | None) -> bool:
         if container.is_ready or container.is_init:
             continue
         recorded_starts = runs.starts.get(f"{pod.uid}/{container.name}", ()) if runs else ()
-        if any(0 < start < began.since - _AT_ONCE for start in (*recorded_starts, container.running_since)):
+        if any(0 < start < began.since - SAME_MOMENT for start in (*recorded_starts, container.running_since)):
             return True
     return False
 

@@ -14,7 +14,7 @@ from .data_paths import data_paths
 from .last_error import LastError, last_error
 from .outage_blame import HOUR
 from .outages import Outage, outages
-from .recorded import dated_outages
+from .recorded import shutdown_and_outages
 from .silence import silent_nodes
 from .wording import time_of
 
@@ -109,7 +109,7 @@ def outage_behind(job: Job, cluster: Cluster) -> str:
     nodes = {pod.node for pod in job.pods}
     starts = (one for one in outages(cluster) if not one.is_dated and (one.spreads or one.node in nodes))
     has_hit = _has_hit_job if job.kind == "Job" else _has_hit_cron_job
-    return next((outage.name for outage in (*dated_outages(cluster), *starts) if has_hit(outage, job)), "")
+    return next((outage.name for outage in (*shutdown_and_outages(cluster), *starts) if has_hit(outage, job)), "")
 
 
 def _has_hit_job(outage: Outage, job: Job) -> bool:

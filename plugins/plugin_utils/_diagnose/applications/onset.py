@@ -11,11 +11,11 @@ from dataclasses import dataclass
 from ..._inspect.applications.applications import Boot, Container, NodeRuns, Pod
 from .outages import boots_of
 
-__all__ = ["LONGEST_BACK_OFF", "Onset", "back_off", "failures_in_a_row", "has_started", "onset"]
+__all__ = ["LONGEST_BACK_OFF", "SAME_MOMENT", "Onset", "back_off", "failures_in_a_row", "has_started", "onset"]
 
 LONGEST_BACK_OFF = 300  # seconds
+SAME_MOMENT = 10  # seconds by which two records of the same moment may differ
 _SLACK = 30  # seconds that a start may take
-_CLOCKS = 10  # seconds by which two records of the same moment may differ
 _SKEW = 60  # seconds by which a clock may be off without misleading
 _SHUTDOWN = 600  # seconds for which a node may run after its kubelet has ended the pods
 _LOOP = 3  # starts in quick succession that make a crash loop
@@ -57,8 +57,8 @@ def onset(pod: Pod, runs: NodeRuns | None, now: int, resumed: int = 0) -> Onset:
         before = [time for times in starts.values() for time in times if time < boot.began]
         firsts = [next((time for time in times if time >= boot.began), now) for times in starts.values()]
         was_shut_down = "shutdown" in pod.message.lower()
-        earliest = max(boot.after - (_SHUTDOWN if was_shut_down else _CLOCKS), max(before, default=0) + 1)
-        if before and earliest <= since <= max(firsts) + _CLOCKS:
+        earliest = max(boot.after - (_SHUTDOWN if was_shut_down else SAME_MOMENT), max(before, default=0) + 1)
+        if before and earliest <= since <= max(firsts) + SAME_MOMENT:
             return Onset(min(since, boot.began), boot)
     if runs.boots and _is_by_wrong_clock(since, pod, runs, now):
         return Onset(runs.boots[-1].began)

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...model import Cluster
-from .outages import DAY, Outage, api_back_at, outages
+from .outages import DAY, Outage, api_back_at, dated_outages, outages
 
 __all__ = ["HOUR", "Failure", "outage_during", "outage_not_ruled_out", "own_fault_proof"]
 
@@ -89,7 +89,7 @@ def outage_not_ruled_out(failure: Failure, cluster: Cluster, *, of_the_last_day:
 
 def own_fault_proof(failure: Failure, cluster: Cluster) -> str:
     """Return the proof that a failure is not the cluster's fault, or "". Rule out the outages first."""
-    later = (one for one in outages(cluster) if one.is_dated and 0 < failure.since < one.began)
+    later = (one for one in dated_outages(cluster) if 0 < failure.since < one.began)
     if outage := min(later, key=lambda one: one.began, default=None):
         return f"it was down before {outage.name}"
     if failure.comes_with_template:

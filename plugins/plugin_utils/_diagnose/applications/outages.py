@@ -16,6 +16,7 @@ __all__ = [
     "api_lost_at",
     "api_started",
     "boots_of",
+    "dated_outages",
     "has_had_outage",
     "kubelet_started",
     "outages",
@@ -92,6 +93,12 @@ def outages(cluster: Cluster) -> tuple[Outage, ...]:
     )
     boots = sorted(_boots(cluster), key=lambda boot: -boot.began)
     return (*silent, *boots, *_starts(cluster))
+
+
+@once
+def dated_outages(cluster: Cluster) -> tuple[Outage, ...]:
+    """Return the outages whose beginning is known."""
+    return tuple(outage for outage in outages(cluster) if outage.is_dated)
 
 
 def has_had_outage(cluster: Cluster, within: int) -> bool:

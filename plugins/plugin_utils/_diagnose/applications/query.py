@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from ..._inspect.applications.gathering import Query
 from ...model import Cluster
 from .outages import DAY, api_started, kubelet_started, outages
-from .recorded import dated_outages, recorded_owners
+from .recorded import recorded_owners, shutdown_and_outages
 from .required import required_workloads
 from .silence import host_of, off_on_purpose, silent_nodes
 
@@ -40,7 +40,7 @@ def _outages_between(cluster: Cluster, now: int) -> tuple[int, int]:
 
     The boots are not known yet, but a kubelet has started after each.
     """
-    known = (*dated_outages(cluster), *outages(cluster))
+    known = (*shutdown_and_outages(cluster), *outages(cluster))
     earliest = min((now - DAY, *(outage.began for outage in known if outage.ended > now - DAY)))
     started = max(map(kubelet_started, cluster.nodes), default=0)
     return earliest, max((started + _STARTED, *(outage.ended for outage in known)))

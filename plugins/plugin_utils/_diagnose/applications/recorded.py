@@ -8,9 +8,9 @@ from ..._inspect.applications.tables import BUILT_IN, Owner
 from ..._inspect.shutdown import Ran
 from ...model import Cluster, once
 from ..views.last_shutdown import last_shutdown, ran_before
-from .outages import DAY, Outage, outages
+from .outages import DAY, Outage, dated_outages
 
-__all__ = ["dated_outages", "last_boot", "recorded", "recorded_owners"]
+__all__ = ["last_boot", "recorded", "recorded_owners", "shutdown_and_outages"]
 
 # The record lists the built-in workloads and those of ReplicaSets themselves, and a Job ends.
 _KNOWN_OTHERWISE = (*BUILT_IN, "ReplicaSet", "Job", "Node")
@@ -51,9 +51,9 @@ def recorded_owners(cluster: Cluster) -> list[Ran]:
 
 
 @once
-def dated_outages(cluster: Cluster) -> tuple[Outage, ...]:
+def shutdown_and_outages(cluster: Cluster) -> tuple[Outage, ...]:
     """Return the last shutdown, and the other outages whose beginning is known."""
-    dated = tuple(outage for outage in outages(cluster) if outage.is_dated)
+    dated = dated_outages(cluster)
     if (stop := last_shutdown(cluster)) is None:
         return dated
     return (Outage(int(stop.began.timestamp()), int(last_boot(cluster)) + _RESUMED, "the shutdown"), *dated)

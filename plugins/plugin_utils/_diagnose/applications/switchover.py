@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from ..._inspect.applications.applications import Container, Pod, Workload
 from ..._inspect.applications.tables import BUILT_IN
 from ...model import Cluster
-from .outages import Outage, outages
-from .recorded import dated_outages
+from .outages import Outage, dated_outages
+from .recorded import shutdown_and_outages
 from .silence import silent_nodes
 
 __all__ = ["is_switching_over"]
@@ -22,7 +22,7 @@ def is_switching_over(workload: Workload, cluster: Cluster) -> bool:
     if workload.kind in BUILT_IN or not workload.ready or not workload.is_examined:
         return False
     if not workload.pods:  # after an outage, an operator may need as long to notice what is missing
-        return _is_recent(workload.unavailable_since, dated_outages(cluster), _SWITCHOVER, cluster)
+        return _is_recent(workload.unavailable_since, shutdown_and_outages(cluster), _SWITCHOVER, cluster)
     return all(_has_stepped_back(pod, cluster) for pod in workload.pods)
 
 
@@ -38,8 +38,7 @@ def _has_stepped_back(pod: Pod, cluster: Cluster) -> bool:
     was_ready = pod.unready_since > pod.accepted + _AT_ONCE
     is_orderly = all(container.is_ready or _is_orderly(container, pod) for container in pod.containers)
     # A pod that was ready after the boots has survived the shutdown before them, so that shutdown does not count.
-    dated = (outage for outage in outages(cluster) if outage.is_dated)
-    return was_ready and is_orderly and _is_recent(pod.unready_since, dated, 0, cluster)
+    return was_ready and is_orderly and _is_recent(pod.unready_since, dated_outages(cluster), 0, cluster)
 
 
 def _is_orderly(container: Container, pod: Pod) -> bool:

@@ -1085,6 +1085,9 @@
     - '[Ff]ailed to (?:create (?:pod sandbox|containerd|shim|a sandbox)|set ?up network|start container)|plugin type=.* failed'
     - 'OCI runtime \w+ failed|runc create failed|^(?:CreateContainer(?:Config)?|RunContainer|PostStartHook)Error: '
   sample: 'failed to pull and unpack image "example.org/web:1": dial tcp 10.0.0.9:443: connect: connection refused'
+- name: pull_fails # also if only the back-off or the registry's address is left of the error
+  pattern: 'pull(?:ing| and unpack)? image|ErrImagePull|ImagePullBackOff|/manifests/'
+  sample: 'Back-off pulling image "example.org/web:1"'
 - name: logged_by_any_kubelet # on a worker without a directory of manifests, and about a container that has just ended
   pattern:
     - 'Unable to read config path.*path does not exist, ignoring'
