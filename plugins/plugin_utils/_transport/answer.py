@@ -23,7 +23,8 @@ class Answer:
         self.failure = ""
         self.late = ""
         self.refused: tuple[str, str] | None = None
-        self.rest: list[str] = [line for line in stderr.splitlines() if line.strip() and line.rstrip() != "@end"]
+        self._errors = [line for line in stderr.splitlines() if line.strip() and line.rstrip() != "@end"]
+        self.rest: list[str] = list(self._errors)
         for line in stdout.splitlines():
             self._take(line.rstrip("\r"))
 
@@ -34,6 +35,19 @@ class Answer:
             return self.refused[1]
         output = [line for line in self.rest if not line.startswith("r ")]
         return self.failure or " / ".join(output[-3:]) or f"the answer was incomplete (rc {self.rc})"
+
+    @property
+    def unfinished(self) -> str:
+        """Return why the script has not run to its end, without quoting its data, or "" if it has.
+
+        What an unfinished answer lacks proves nothing.
+        """
+        if self.late:
+            return self.late
+        if self.done:
+            return ""
+        reason = self.refused[1] if self.refused else self.failure
+        return reason or " / ".join(self._errors[-3:]) or f"the answer was incomplete (rc {self.rc})"
 
     def _take(self, line: str) -> None:
         """Parse one line of the script's output into this answer."""

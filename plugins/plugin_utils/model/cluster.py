@@ -136,7 +136,7 @@ class Node:
     containers: NodeContainers | None = field(default=None, metadata=OPTIONAL)
     # The versions of its programs, and kubeadm's directories; only read if there are signs of an upgrade.
     upgrade: UpgradeFacts | None = field(default=None, metadata=OPTIONAL)
-    # CONFIGURATION/WEBHOOK -> why this master cannot call it; only tried for webhooks that fail closed.
+    # CONFIGURATION/WEBHOOK -> why this master cannot call it, or has not tried; only for webhooks that fail closed.
     webhook_faults: dict[str, ServerFault] | None = field(default=None, metadata=OPTIONAL)
 
     def seen(self, layer: str) -> datetime | None:

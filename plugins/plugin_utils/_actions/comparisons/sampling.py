@@ -6,8 +6,6 @@ import os
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.comparisons.occasions import members, node_object
 from ..._diagnose.views.working_apiservers import serving
 from ..._inspect.comparisons import api_views, held, member_views
@@ -19,11 +17,10 @@ from ..._inspect.records import Section
 from ..._repair.clients.api_access import asking_args
 from ..._repair.clients.etcd_args import member_of, peer_args
 from ..._run.store import RunStore
-from ..._transport.answer import Answer
 from ...model import Cluster, Node
 from ..inspection import in_parallel
 from ..reads.read import Reader
-from ..reads.sections import ask_sections
+from ..reads.sections import ask_script, ask_sections
 
 __all__ = ["Sampler"]
 
@@ -69,9 +66,9 @@ class Sampler:
         nodes = [self.cluster.node(host) for host in statuses]
         urls = member_views.in_turn([url for node in nodes for url in _client_urls(node)[:1]])
         args = {**peer_args(nodes[0]), "urls": urls}
-        answer = _answer(lambda: self.work.pipe("view_members.sh", args, _LIMIT, nodes[0].name))
-        if not answer.done:
-            return dict.fromkeys(statuses, Views(unread=answer.why))
+        answer = ask_script(self.work, nodes[0].name, "view_members.sh", args, _LIMIT)
+        if answer.unfinished:
+            return dict.fromkeys(statuses, Views(unread=answer.unfinished))
         replies = [etcd_gateway.reply(text) for text in etcd_gateway.split("\n".join(answer.rest))]
         return member_views.of_members(replies, {status.member_id: host for host, status in statuses.items()})
 
@@ -97,9 +94,9 @@ class Sampler:
 
     def _lists(self, paths: Sequence[str], fields: str, master: Node) -> list[Listed]:
         args = {**asking_args(master), "confs": master.layout.admin_confs, "paths": list(paths), "fields": fields}
-        answer = _answer(lambda: self.work.pipe("view_api.sh", args, _LIMIT, master.name))
-        if not answer.done:
-            return [Listed(0, said=answer.why)] * len(paths)
+        answer = ask_script(self.work, master.name, "view_api.sh", args, _LIMIT)
+        if answer.unfinished:
+            return [Listed(0, said=answer.unfinished)] * len(paths)
         return read_lists("\n".join(answer.rest), len(paths))[: len(paths)]
 
     def _sections(self, hosts: Sequence[str], names: Sequence[str]) -> dict[str, _Sections]:
@@ -112,14 +109,6 @@ class Sampler:
 
         in_parallel(hosts, ask)
         return {host: self.store.note(f"views-{host}") for host in hosts}
-
-
-def _answer(ask: Callable[[], Answer]) -> Answer:
-    """Return the answer of a script, or an incomplete one with the error of the connection."""
-    try:
-        return ask()
-    except AnsibleError as error:
-        return Answer(-1, "", str(error))
 
 
 def _client_urls(node: Node) -> list[str]:

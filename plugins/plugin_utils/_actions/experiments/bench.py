@@ -97,8 +97,8 @@ class Bench:
 
 def finished(answer: Answer, host: str) -> Answer:
     """Return the answer of a script on that host. Raise Untried unless the script has ended well."""
-    if not answer.done:
-        raise Untried(f"{host}: {answer.late or answer.why}")
+    if answer.unfinished:
+        raise Untried(f"{host}: {answer.unfinished}")
     return answer
 
 

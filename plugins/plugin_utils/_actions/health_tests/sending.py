@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timezone
-
-from ansible.errors import AnsibleError
 
 from ..._diagnose.common.grouping import grouped
 from ..._diagnose.health_tests import node_ports, ring
@@ -36,6 +34,7 @@ from ..._run.store import RunStore
 from ..._transport.answer import Answer
 from ...model import Cluster, Node
 from ..inspection import in_parallel
+from ..reads.sections import ask_script
 
 __all__ = ["BEGUN", "SAMPLE", "ask_pods"]
 
@@ -83,14 +82,6 @@ def _joined(rounds: Iterable[Mapping[str, RequestResults]]) -> dict[str, Request
         forwarders = found.get(host, each).further.forwarders
         found[host] = replace(each, further=replace(each.further, forwarders=forwarders))
     return found
-
-
-def _answer(ask: Callable[[], Answer]) -> Answer:
-    """Return the answer of a script, or an incomplete one with the error of the connection."""
-    try:
-        return ask()
-    except AnsibleError as error:
-        return Answer(-1, "", str(error))
 
 
 def _why_silent(first: RequestResults, second: RequestResults, due: list[ring.Due], place: Place | None) -> str:
@@ -236,7 +227,7 @@ class _Round:
         master = at or self.master
         confs = [self.confs[master.name]] if master.name in self.confs else master.layout.admin_confs
         args = {**asking_args(master), "do": do, "confs": confs, "paths": paths, "also": also}
-        return _answer(lambda: self.work.pipe(_READS, args, _LIMIT, master.name))
+        return ask_script(self.work, master.name, _READS, args, _LIMIT)
 
     def _list(self, *, with_policies: bool, also: Sequence[str] = ()) -> Listing:
         """List the nodes and their pods. What was listed of `also` replaces self.offered."""
@@ -254,7 +245,7 @@ class _Round:
             return Listing(Services(unread=f"the list of pods was not understood: {error}"))
 
     def _ask(self, host: str, errand: Errand) -> RequestResults:
-        answer = _answer(lambda: self.work.pipe(_ASKS, errand.args, _LIMIT, host))
+        answer = ask_script(self.work, host, _ASKS, errand.args, _LIMIT)
         if not answer.done:
             return RequestResults(untried=answer.why if errand.due else "")
         requests = ring.answered(host, errand.due, answer.rest)

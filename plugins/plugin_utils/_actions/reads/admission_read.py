@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.views.witnesses import witnesses
 from ..._inspect.boot import boot
 from ..._inspect.kubelet.admission import Admission, Objects, parse_node, parse_objects
@@ -18,7 +16,7 @@ from ..._repair.planner.plan import if_allowed
 from ..._repair.registry import KINDS
 from ...model import Cluster, Node, Step
 from .read import Known, NodeRead, Reader
-from .sections import ask_sections, node_name
+from .sections import ask_script, ask_sections, node_name
 
 __all__ = ["read_admission"]
 
@@ -46,11 +44,8 @@ def read_admission(work: Reader, cluster: Cluster, host: str) -> Admission:
 def _local(work: Reader, node: Node) -> Admission:
     socket = node.runtime.socket if node.runtime is not None else ""
     args = {"root": (node.kubelet or KubeletFacts()).root, "socket": socket, "precheck": True}
-    try:
-        answer = work.pipe("pods_running.sh admission_node.sh", args, _LIMIT, at=node.name)
-    except AnsibleError as error:
-        return Admission(pods_unread=str(error))
-    return parse_node(answer.rest) if answer.done else Admission(pods_unread=answer.why)
+    answer = ask_script(work, node.name, "pods_running.sh admission_node.sh", args, _LIMIT)
+    return Admission(pods_unread=answer.unfinished) if answer.unfinished else parse_node(answer.rest)
 
 
 def _with_objects(work: Reader, cluster: Cluster, node: Node, admission: Admission) -> Admission:
@@ -76,12 +71,9 @@ def _objects(work: Reader, cluster: Cluster, name: str) -> Objects | str:
     found: Objects | str = "no API server is running"
     for master in masters[:_MOST_MASTERS]:
         args = {**asking_args(master), "ca_key": "", "precheck": True, "node": name}
-        try:
-            answer = work.pipe("admission_objects.sh", args, _LIMIT, at=master.name)
-            lines = (line for line in answer.rest if line.startswith(("row ", "@", "curl: ")))
-            found = parse_objects(name, lines) if answer.done else answer.why
-        except AnsibleError as error:
-            found = str(error)
+        answer = ask_script(work, master.name, "admission_objects.sh", args, _LIMIT)
+        lines = (line for line in answer.rest if line.startswith(("row ", "@", "curl: ")))
+        found = answer.unfinished or parse_objects(name, lines)
         if not isinstance(found, str):
             break
         found = f"the API server of {master.name} did not list them ({found})"

@@ -102,9 +102,10 @@ def _stored(store: RunStore, ask: _Ask, cluster: Cluster, host: str, *, needs_ap
         known: mirror_pods.Stored | None = store.note(f"stored-{host}")
         if known is None or (needs_api and not known.is_from_api):
             answer = ask(host, "stored")
-            known = (
-                mirror_pods.Stored() if isinstance(answer, str) else mirror_pods.parse(answer, node_name(cluster, host))
-            )
+            if isinstance(answer, str):
+                known = mirror_pods.Stored(unread=answer)
+            else:
+                known = mirror_pods.parse(answer, node_name(cluster, host))
             store.put_note(f"stored-{host}", known)
         return known
 

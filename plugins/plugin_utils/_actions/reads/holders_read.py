@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.edits.components import RUNTIME, is_running
 from ..._diagnose.holders.claims import claims
 from ..._inspect.holders.holders import ResourceHolder, parse
 from .read import Known, NodeRead, Reader
+from .sections import ask_script
 
 __all__: list[str] = []
 
@@ -20,7 +19,8 @@ _MOST = 10  # resources of one node
 def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
     for node in known.cluster.hosts:
         resources = tuple(claim.resource for claim in claims(known.cluster, node.name))[:_MOST]
-        if any(resource not in (node.holders or {}) for resource in resources):
+        read = {resource for resource, holder in (node.holders or {}).items() if not holder.unread}
+        if not read.issuperset(resources):
             yield node.name, resources
 
 
@@ -32,11 +32,10 @@ def _read(work: Reader, known: Known, host: str, resources: tuple[str, ...]) -> 
         "socket": node.runtime.socket if node.runtime is not None else "",
         "runtime_runs": is_running(node, RUNTIME),
     }
-    try:
-        answer = work.pipe("holders.sh", args, _LIMIT, at=host)
-    except AnsibleError:
-        return {}
-    return parse(resources, answer.values) if answer.done else {}
+    answer = ask_script(work, host, "holders.sh", args, _LIMIT)
+    if answer.unfinished:
+        return dict.fromkeys(resources, ResourceHolder(unread=answer.unfinished))
+    return parse(resources, answer.values)
 
 
 NodeRead("holders", 82, "the holders of the ports, locks and paths that are taken", _due, _read).register()

@@ -6,10 +6,9 @@ import base64
 import hashlib
 from collections.abc import Sequence
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.pki.lost_keys import TO_NEW
 from .read import ClusterRead, Known, Reader
+from .sections import ask_script
 
 __all__: list[str] = []
 
@@ -28,9 +27,8 @@ def _due(known: Known) -> list[str]:
 def _read(work: Reader, known: Known, masters: Sequence[str]) -> dict[str, dict[str, str]]:
     found = dict(known.cluster.found_keys)
     for master in masters:
-        try:
-            answer = work.pipe("keys_find.sh", {"places": _PLACES}, 120, at=master)
-        except AnsibleError:  # the next evaluation tries again
+        answer = ask_script(work, master, "keys_find.sh", {"places": _PLACES}, 120)
+        if answer.unfinished:  # the next evaluation tries again
             continue
         rows = (value.partition(" ") for name, value in answer.values.items() if name.startswith("key_"))
         found[master] = {hashlib.sha256(base64.b64decode(public)).hexdigest(): path for public, __, path in rows}

@@ -7,8 +7,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta, timezone
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.starting import crashing_pods
 from ..._inspect.host.motion import Motion
 from ..._run import recovery_wait
@@ -18,6 +16,7 @@ from ..._transport.waiting import scaled
 from ...model import Cluster, Diagnosis
 from ..inspection import in_parallel
 from .read import ClusterRead, Known, Reader
+from .sections import ask_script
 
 __all__ = ["FRESH", "has_waited", "note_returns", "note_wait"]
 
@@ -81,12 +80,9 @@ def _read(work: Reader, known: Known, hosts: Sequence[str]) -> dict[str, Motion]
     def watch(host: str) -> None:
         if os.getpid() != parent:
             work.after_fork()
-        try:
-            args = {"programs": programs.get(host, []), "crashing": crashing_pods(known.cluster.node(host))}
-            answer = work.pipe("motion.sh", args, _LIMIT, host)
-            store.put_note(f"motion-{host}", answer.values.get("sign", "") if answer.done else None)
-        except AnsibleError:
-            store.put_note(f"motion-{host}", None)
+        args = {"programs": programs.get(host, []), "crashing": crashing_pods(known.cluster.node(host))}
+        answer = ask_script(work, host, "motion.sh", args, _LIMIT)
+        store.put_note(f"motion-{host}", None if answer.unfinished else answer.values.get("sign", ""))
 
     in_parallel(hosts, watch)
     now = datetime.now(timezone.utc)

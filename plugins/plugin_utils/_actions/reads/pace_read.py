@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.views.pace import late_programs
 from .read import Known, NodeRead, Reader
+from .sections import ask_script
 
 __all__: list[str] = []
 
@@ -21,11 +20,10 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
 
 
 def _read(work: Reader, known: Known, host: str, programs: tuple[str, ...]) -> dict[str, str]:
-    try:
-        values = work.pipe("paces.sh", {"programs": list(programs)}, _LIMIT, at=host).values
-    except AnsibleError:
+    answer = ask_script(work, host, "paces.sh", {"programs": list(programs)}, _LIMIT)
+    if answer.unfinished:  # a program without a pace does not count as hanging
         return {}
-    return {program: values[program] for program in programs if program in values}
+    return {program: answer.values[program] for program in programs if program in answer.values}
 
 
 NodeRead("paces", 5, "the pace of the programs that do not answer", _due, _read).register()

@@ -1,19 +1,31 @@
-"""Run single sections of the probe on any host."""
+"""Run single sections of the probe, or a script that only reads, on any host."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+
+from ansible.errors import AnsibleError
 
 from ..._inspect.probe_script import assemble
 from ..._inspect.records import ProbeError, Section, read_probe
+from ..._repair.work import Work
+from ..._transport.answer import Answer
 from ..._transport.waiting import scaled
 from ...model import Cluster
 from ..inspection import overrides_of, run_probe
 from .read import Reader
 
-__all__ = ["MOST_NODES", "ask_sections", "node_name"]
+__all__ = ["MOST_NODES", "ask_script", "ask_sections", "node_name"]
 
 MOST_NODES = 50  # that one read asks; the rest get their turn once these are repaired
+
+
+def ask_script(work: Work, host: str, script: str, args: Mapping[str, object], limit: int) -> Answer:
+    """Run the script on the host. Answer.unfinished tells of each way in which that can fail, also a lost host."""
+    try:
+        return work.pipe(script, args, limit, host)
+    except AnsibleError as error:
+        return Answer(-1, "", str(error))
 
 
 def ask_sections(

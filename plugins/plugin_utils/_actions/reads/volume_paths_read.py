@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.addons.suspects import reader
 from ..._diagnose.host.volumes import unlocated
 from ..._diagnose.views.leases import names_of
@@ -15,6 +13,7 @@ from ..._repair.clients.api_access import asking_args
 from ...model import Cluster
 from .read import ClusterRead, Known, Reader
 from .restore_read import read_placed
+from .sections import ask_script
 
 __all__: list[str] = []
 
@@ -42,11 +41,8 @@ def _from_api(work: Reader, cluster: Cluster, names: Sequence[str]) -> Placed:
     if (master := reader(cluster)) is None:
         return Placed("no API server answers")
     args = {**asking_args(master), "ca_key": "", "precheck": True, "nodes": list(names)}
-    try:
-        answer = work.pipe("volume_paths.sh", args, _LIMIT, at=master.name)
-    except AnsibleError as error:
-        return Placed(str(error))
-    return volume_paths.parse(answer.rest, len(names)) if answer.done else Placed(answer.why)
+    answer = ask_script(work, master.name, "volume_paths.sh", args, _LIMIT)
+    return Placed(answer.unfinished) if answer.unfinished else volume_paths.parse(answer.rest, len(names))
 
 
 def _from_etcd(work: Reader, cluster: Cluster) -> Placed:

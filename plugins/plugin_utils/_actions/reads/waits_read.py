@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ..._diagnose.progress.slowness import hosts_to_measure, programs_of
 from ..._inspect.host import waits
 from .read import Known, NodeRead, Reader
+from .sections import ask_script
 
 __all__: list[str] = []
 
@@ -28,11 +27,8 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[str, ...]]]:
 def _read(work: Reader, known: Known, host: str, programs: tuple[str, ...]) -> waits.Waits:
     etcd = known.cluster.node(host).etcd
     args = {"programs": list(programs), "etcd_unit": etcd.unit if etcd else ""}
-    try:
-        answer = work.pipe("waits.sh", args, _LIMIT, at=host)
-    except AnsibleError as error:
-        return waits.Waits(str(error))
-    return waits.parse(answer.rest) if answer.done else waits.Waits(answer.late or "the measurement is incomplete")
+    answer = ask_script(work, host, "waits.sh", args, _LIMIT)
+    return waits.Waits(answer.unfinished) if answer.unfinished else waits.parse(answer.rest)
 
 
 NodeRead("waits", 6, "what the components wait for", _due, _read).register()

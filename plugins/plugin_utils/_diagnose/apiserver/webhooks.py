@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+
 from ..._inspect.apiserver.webhook_servers import ServerFault, server_of
 from ..._inspect.apiserver.webhooks import Webhook
 from ..._inspect.text.flags import flag_value
@@ -17,6 +19,7 @@ __all__ = [
     "every_hook",
     "failed_calls",
     "fault_of",
+    "guards_pods",
     "hooks",
     "is_connection_telling",
     "key_of",
@@ -25,6 +28,7 @@ __all__ = [
     "stopped_canaries",
     "unanswered",
     "why_unknown",
+    "why_untried",
     "worth_trying",
 ]
 
@@ -81,8 +85,27 @@ def key_of(webhook: Webhook) -> str:
 
 def fault_of(webhook: Webhook, cluster: Cluster) -> ServerFault | None:
     """Return what a connection to the webhook's server has shown to be wrong, or None."""
+    result = _result_of(webhook, cluster)
+    return result if result is not None and result.kind != "untried" else None
+
+
+def why_untried(webhooks: Iterable[Webhook], cluster: Cluster) -> str:
+    """Name the first of these webhooks whose server should have been tried and was not, with the reason; else ""."""
+    for webhook in webhooks:
+        result = _result_of(webhook, cluster)
+        if result is not None and result.kind == "untried":
+            return f"the admission webhook {webhook.name} could not be tried: {result.why}"
+    return ""
+
+
+def _result_of(webhook: Webhook, cluster: Cluster) -> ServerFault | None:
     master = reporting_master(cluster)
     return (master.webhook_faults or {}).get(key_of(webhook)) if master is not None else None
+
+
+def guards_pods(webhook: Webhook) -> bool:
+    """Tell whether the webhook is called for pods."""
+    return not {"pods", "*", "*/*"}.isdisjoint(webhook.resources)
 
 
 def is_connection_telling(webhook: Webhook, cluster: Cluster) -> bool:

@@ -10,7 +10,17 @@ from ..common.advice import START_WEBHOOK, Advice
 from ..common.checklist import CouldNotTell, Found, Ok, Verdict, check
 from ..common.sizes import age
 from ..views.rbac import SHOWN, reporting_master, short_list
-from .webhooks import every_hook, failed_calls, fault_of, hooks, ready_again, stopped_canaries, unanswered, why_unknown
+from .webhooks import (
+    every_hook,
+    failed_calls,
+    fault_of,
+    hooks,
+    ready_again,
+    stopped_canaries,
+    unanswered,
+    why_unknown,
+    why_untried,
+)
 
 __all__: list[str] = []
 
@@ -65,7 +75,8 @@ def _unavailable(node: Node, cluster: Cluster) -> Verdict:
     if any(each.closed and each.ready is None for each in hooks(cluster)) and not dead:
         return CouldNotTell(why_unknown(cluster, "services") or "the services of admission webhooks could not be read")
     if not dead:
-        return _ok_if_read(cluster)
+        untried = why_untried(hooks(cluster), cluster)
+        return CouldNotTell(untried) if untried else _ok_if_read(cluster)
     blocked = tuple(dict.fromkeys(r for each in dead for r in each.resources))
     expired = [each.ca_expires for each in dead if each.ca_expires and each.ca_expires <= cluster.now]
     began = [*expired, *(each.since for each in dead if each.ready is False and each.since)]

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from ...model import Cluster, Node
 from ..common.advice import Advice
-from ..common.checklist import Found, NotApplicable, Verdict, check
+from ..common.checklist import CouldNotTell, Found, NotApplicable, Verdict, check
 from .taken import RESOURCE_TAKEN, taken_on, title_of
 
 __all__: list[str] = []
@@ -30,7 +30,11 @@ def _resource_taken(node: Node, cluster: Cluster) -> Iterator[Verdict]:
     the command.
     """
     found = taken_on(cluster, node.name)
-    if not found:
+    unread = [(resource, holder.unread) for resource, holder in (node.holders or {}).items() if holder.unread]
+    if unread:
+        resource, why = unread[0]
+        yield CouldNotTell(f"what holds {resource} could not be read: {why}")
+    elif not found:
         yield NotApplicable("no error names a resource that is taken")
     for taken in found:
         yield Found(

@@ -100,7 +100,7 @@ def taken_on(cluster: Cluster, host: str) -> tuple[Taken, ...]:
     found = []
     for claim in claims(cluster, host):
         holder = node.holders.get(claim.resource)
-        if holder is not None and (taken := _judged(cluster, node, claim, holder)):
+        if holder is not None and not holder.unread and (taken := _judged(cluster, node, claim, holder)):
             found.append(taken)
     return tuple(found)
 

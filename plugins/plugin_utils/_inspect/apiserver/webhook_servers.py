@@ -30,9 +30,9 @@ class Server(NamedTuple):
 
 @dataclass(frozen=True)
 class ServerFault:
-    """Why the API server cannot call a webhook."""
+    """Why the API server cannot call a webhook, or why that was not tried."""
 
-    kind: Literal["certificate", "connection"]
+    kind: Literal["certificate", "connection", "untried"]
     why: str
 
 
@@ -53,11 +53,15 @@ def rows(servers: Sequence[Server]) -> str:
     return "\n".join(lines)
 
 
-def parse(servers: Sequence[Server], lines: Iterable[str]) -> dict[Server, ServerFault]:
-    """Return the proven faults. A server may reject curl for other reasons, such as its lack of a certificate."""
-    found = {}
+def parse(servers: Sequence[Server], lines: Iterable[str], unfinished: str = "") -> dict[Server, ServerFault]:
+    """Return the proven faults, and the servers without a result. unfinished: why the script has ended early.
+
+    A server may reject curl for other reasons, such as its lack of a certificate.
+    """
+    found = dict.fromkeys(servers, ServerFault("untried", unfinished or "the node has given no result"))
     for answer in filter(None, map(_ANSWER.fullmatch, lines)):
         server, code, error = servers[int(answer[1])], int(answer[2]), answer[4]
+        found.pop(server, None)
         never_connected = bool(re.fullmatch(r"0[.,]0+", answer[3]))
         if code == _NOT_CONNECTED or (code == _TIMED_OUT and never_connected):
             why = f"port {server.port} of the Service {server.service} accepts no connection ({error})"

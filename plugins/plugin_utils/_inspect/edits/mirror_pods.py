@@ -39,6 +39,8 @@ class Stored:
     kubelet_config: str = field(default="", repr=False)
     # an API server has given kubelet_config; otherwise it was found in the files of etcd
     is_from_api: bool = field(default=False, metadata=OPTIONAL)
+    # why the node could not be searched
+    unread: str = field(default="", metadata=OPTIONAL)
 
 
 def parse(section: Section, node_name: str) -> Stored:

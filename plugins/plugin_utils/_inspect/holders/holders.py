@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+
+from ...codec import OPTIONAL
 
 __all__ = ["ResourceHolder", "parse"]
 
@@ -42,6 +44,8 @@ class ResourceHolder:
     # The files other than logs that the process or its unit has open for writing, and its connections to others.
     data_files: int | None = None
     connections: int | None = None
+    # Why the holder could not be read.
+    unread: str = field(default="", metadata=OPTIONAL)
 
 
 def parse(resources: Sequence[str], values: Mapping[str, str]) -> dict[str, ResourceHolder]:
@@ -50,11 +54,11 @@ def parse(resources: Sequence[str], values: Mapping[str, str]) -> dict[str, Reso
 
 
 def _holder(prefix: str, values: Mapping[str, str]) -> ResourceHolder:
-    def text(field: str) -> str:
-        return values.get(prefix + field, "").strip()
+    def text(name: str) -> str:
+        return values.get(prefix + name, "").strip()
 
-    def number(field: str) -> int | None:
-        return int(text(field)) if text(field).isdecimal() else None
+    def number(name: str) -> int | None:
+        return int(text(name)) if text(name).isdecimal() else None
 
     return ResourceHolder(
         state=text("state"),

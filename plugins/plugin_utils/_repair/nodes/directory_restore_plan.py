@@ -75,7 +75,10 @@ def _archived(node: Node, cluster: Cluster) -> list[str]:
 
 def _mirrored(node: Node, cluster: Cluster) -> dict[str, str]:
     """Return by path the manifests with which the components were last ready. Refuse if one is not known in full."""
-    stored = node.history.stored.pods if node.history is not None and node.history.stored is not None else {}
+    searched = node.history.stored if node.history is not None else None
+    if searched is not None and searched.unread:
+        raise Refuse(f"the data of etcd could not be searched for the mirror pods ({searched.unread}): run this again")
+    stored = searched.pods if searched is not None else {}
     ways = [f"put your own copy of {node.layout.conf_dir} back, then run again"]
     if ca_key_holders(cluster):
         ways.append(f"run kubeadm reset on {node.name}, then run again to rebuild it like another node")

@@ -31,8 +31,12 @@ class Comparison:
 
     def damage(self) -> ImageDamage:
         """Return what is damaged, and where whole copies are."""
-        own = self._stored(self.host, "compare", self.image)
+        # The comparison of a large image may end early. The damage that it has found until then still counts.
+        answer = self._run(self.host, do="compare", image=self.image)
+        own = parse_image(answer.values.get("id", ""), answer.rest)
         if not own.id:
+            if answer.unfinished:
+                raise AnsibleError(answer.unfinished)
             return ImageDamage(is_there=False)
         parts = [DamagedFiles(layer.directory, layer.unlike, source=layer.blob) for layer in own.layers if layer.unlike]
         blobs = list(own.damaged_blobs)
@@ -51,6 +55,8 @@ class Comparison:
             if not blobs and not left:
                 break
         parts += [DamagedFiles(dirname(path), (basename(path),), are_blobs=True) for path in blobs]
+        if answer.unfinished:
+            return ImageDamage(tuple(parts), answer.unfinished)
         if not any(layer.directory for layer in own.layers):
             return ImageDamage(tuple(parts), "the runtime does not tell where its layers are")
         return ImageDamage(tuple(parts), "neither a blob nor another node has all its layers" if left else "")
@@ -81,7 +87,7 @@ class Comparison:
         return parse_image(answer.values.get("id", ""), answer.rest)
 
     def _sums(self, host: str, layers: list[str]) -> dict[int, dict[str, tuple[int, str]]]:
-        return parse_sums(self._ask(host, do="sums", layers=layers).rest)
+        return parse_sums(self._run(host, do="sums", layers=layers).rest)  # it leaves out an unfinished layer
 
     def _filled(self, host: str, directory: str, files: list[str]) -> dict[str, int]:
         """Map each file to the number of its bytes other than NUL."""
@@ -89,4 +95,11 @@ class Comparison:
         return {row[2]: int(row[1]) for row in rows if len(row) == 3 and row[0] == "filled" and row[1].isdecimal()}
 
     def _ask(self, host: str, **request: object) -> Answer:
+        """Return the whole answer, or raise AnsibleError."""
+        answer = self._run(host, **request)
+        if answer.unfinished:
+            raise AnsibleError(f"{host}: {answer.unfinished}")
+        return answer
+
+    def _run(self, host: str, **request: object) -> Answer:
         return self.work.pipe("layers.sh", {**self.store, **request}, self.limit, at=host)

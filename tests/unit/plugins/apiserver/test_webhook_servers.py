@@ -8,8 +8,8 @@ from dataclasses import replace
 from http.server import BaseHTTPRequestHandler
 
 import pytest
-from builders.captured import captured
-from builders.reading import read_once
+from builders.captured import captured, changed
+from builders.reading import each_failure, read_on_nodes, read_once
 from builders.small_steps import Machine
 from builders.tls_api import Authority, tls_server
 from builders.work import Work
@@ -17,6 +17,8 @@ from builders.work import Work
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads.workloads import webhooks_read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver import webhook_servers
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.webhooks import endpoints, webhooks
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.replace_pods import replace_args
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.summary.advice import advice_for
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
@@ -44,11 +46,8 @@ def tried(cluster, tmp_path, shell):
     """The cluster after the read, with the script run here."""
     machine, store = Machine(tmp_path, shell), RunStore(tmp_path / "store")
     (tmp_path / "bin" / "curl").unlink()
-    for node in cluster.nodes:
-        store.put_node(node)
     work = Work(lambda script, args, host: "\n".join([*machine.run("webhook_servers.sh", **args).rest, "@done\n"]))
-    read_once("webhook_faults", work, store, cluster, ())
-    return replace(cluster, nodes=tuple(store.node(node.name) for node in cluster.nodes))
+    return read_on_nodes("webhook_faults", work, store, cluster)
 
 
 class Quiet(BaseHTTPRequestHandler):
@@ -93,6 +92,44 @@ def test_a_closed_port_only_counts_if_services_work(shell, tmp_path, monkeypatch
         cluster = tried(with_webhook(OWN.pem, closed.getsockname()[1]), tmp_path, shell)
     said = ["accepts no connection" in finding.summary for finding in diagnosed(cluster).findings]
     assert said == [True] * services_work
+
+
+def doubts(cluster):
+    diagnosis = diagnosed(cluster)
+    assert diagnosis.findings == ()
+    return [outcome.why for outcome in diagnosis.unknown if outcome.code == "apiserver.webhook_unavailable"]
+
+
+@each_failure
+def test_a_webhook_that_was_not_tried_is_not_a_good_one(tmp_path, failure, reason):
+    (why,) = doubts(read_on_nodes("webhook_faults", Work(failure), RunStore(tmp_path), with_webhook(OWN.pem)))
+    assert "v.example.org" in why
+    assert reason in why
+
+
+@pytest.mark.parametrize(("answer", "count"), [("server 0 0 0.01 \n@done\n", 0), ("@done\n", 1)])
+def test_only_a_server_with_a_result_counts_as_tried(tmp_path, answer, count):
+    cluster = read_on_nodes("webhook_faults", Work(lambda *asked: answer), RunStore(tmp_path), with_webhook(OWN.pem))
+    assert len(doubts(cluster)) == count
+
+
+def test_the_servers_beyond_the_limit_are_not_good_ones_and_those_for_pods_come_first(tmp_path):
+    cluster = with_webhook(OWN.pem)
+    (webhook,) = cluster.node("m1").rbac.webhooks
+    many = [replace(webhook, name=f"v{number}", port=1000 + number) for number in range(30)]
+    cluster = changed(cluster, "m1", "rbac", webhooks=(*many, replace(webhook, resources=("pods",))))
+    work = Work(lambda *asked: "".join(f"server {number} 0 0.01 \n" for number in range(30)) + "@done\n")
+    (why,) = doubts(read_on_nodes("webhook_faults", work, RunStore(tmp_path), cluster))
+    assert "webhook v29 " in why
+
+
+def test_no_pod_is_deleted_while_a_webhook_for_pods_is_untried(tmp_path):
+    cluster = with_webhook(OWN.pem)
+    (webhook,) = cluster.node("m1").rbac.webhooks
+    cluster = changed(cluster, "m1", "rbac", webhooks=(replace(webhook, resources=("pods",)),))
+    cluster = read_on_nodes("webhook_faults", Work(lambda *asked: "@rc 1\n"), RunStore(tmp_path), cluster)
+    with pytest.raises(Refuse, match="unknown whether a deleted pod would be replaced: the admission webhook"):
+        replace_args.able_to_replace(cluster.node("w1"), cluster)
 
 
 def test_a_webhook_that_fails_open_is_not_tried(tmp_path):

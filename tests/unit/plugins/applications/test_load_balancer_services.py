@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 from builders.applications import NOW, Site
 from builders.captured import changed
+from builders.reading import each_failure
 from builders.small_steps import AT_ONCE, Machine
 from builders.work import Work
 
@@ -39,8 +40,10 @@ def site(external=ADDRESS, pods=({},), excluded=(), policy="Cluster", warning=""
 def read(tmp_path, monkeypatch):
     monkeypatch.setattr(service_addresses, "in_parallel", lambda hosts, ask: [ask(host) for host in hosts])
 
-    def cluster_of(made, answers=SILENT, bgp=""):
+    def cluster_of(made, answers=SILENT, bgp="", on_m2=None):
         def answer(script, args, host):
+            if on_m2 and host == "m2":
+                return on_m2()
             return f"address {args['addresses']} {answers.get(host, 'routed')}\n{bgp and f'bgp {bgp}'}\n@done\n"
 
         cluster = made.read()
@@ -91,6 +94,13 @@ def test_an_address_without_a_proof_is_named_as_not_tested(read, external, answe
     cluster = read(site(external), answers, bgp)
     assert said(cluster) == []
     assert any("orders/web is not tested" in one.why and why in one.why for one in diagnosed(cluster).unknown)
+
+
+@each_failure
+def test_a_node_that_does_not_answer_may_announce_the_address(read, failure, reason):
+    cluster = read(site(), on_m2=failure)
+    assert said(cluster) == []
+    assert any("orders/web is not tested" in outcome.why for outcome in diagnosed(cluster).unknown)
 
 
 def test_the_sessions_of_a_network_plugin_are_no_router(read):

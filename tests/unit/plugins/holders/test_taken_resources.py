@@ -6,6 +6,8 @@ from dataclasses import replace
 
 import pytest
 from builders.captured import captured, changed
+from builders.reading import each_failure, read_on_nodes
+from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.holders.claims import Claim, claim_in, claims
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.holders.taken import _judged, taken_on
@@ -13,6 +15,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.holders.holders import ResourceHolder
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.preflight import _consents
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 
 ID = "ab" * 32
 PORT = "listen tcp 0.0.0.0:10250: bind: address already in use"
@@ -168,3 +171,14 @@ def test_a_unit_is_only_stopped_with_the_consent_that_names_it():
 def test_the_consent_for_a_unit_needs_the_name_of_a_service():
     assert _consents(["host.stop_unit=snap.microk8s.daemon-kubelite.service"], {}) == []
     assert "such as nginx.service" in _consents(["host.stop_unit=nginx"], {})[0]
+
+
+@each_failure
+def test_a_resource_whose_holder_was_not_read_is_not_called_free(tmp_path, failure, reason):
+    cluster = failing(PORT, STRAY)
+    cluster = replace(cluster, nodes=tuple(replace(node, holders=None) for node in cluster.nodes))
+    cluster = read_on_nodes("holders", Work(failure), RunStore(tmp_path), cluster)
+    (why,) = (outcome.why for outcome in diagnosed(cluster).unknown if outcome.code == "host.resource_taken")
+    assert reason in why
+    again = read_on_nodes("holders", Work(lambda *asked: "@done\n"), RunStore(tmp_path), cluster)
+    assert "host.resource_taken" not in [outcome.code for outcome in diagnosed(again).unknown]

@@ -11,6 +11,7 @@ from builders.captured import FIXTURES, answers, captured, changed
 from builders.wire import observe
 from builders.work import Work
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.reads import history_read
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._backup.store import located
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.backup import Backup, Entry, Machine
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.edits import mirror_pods
@@ -22,12 +23,13 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files.put_back_apply import apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Cluster
 
 
-def deleted(*allow, edit=("", ""), backup=None):
+def deleted(*allow, edit=("", ""), backup=None, history=None):
     said = (FIXTURES.parent / "changes" / "m1-stored.txt").read_text().replace(*edit)
-    history = History(stored=mirror_pods.parse(read_probe(said).sections["stored"], "m1"))
+    history = history or History(stored=mirror_pods.parse(read_probe(said).sections["stored"], "m1"))
     m1, w1 = (
         observe(name, groups, text, LAYERS, at, at) for name, groups, at, text in answers("..", "directory-deleted")
     )
@@ -44,6 +46,16 @@ def test_one_root_cause_one_question_and_no_step():
     (asking,) = (each for each in result.refusals if each.consent)
     assert asking.consent == "pki.new_keys kubelet.manifest_generated pki.admin_conf_missing"
     assert asking.wants_backup
+
+
+def test_data_that_was_not_searched_is_not_said_to_lack_the_mirror_pods(tmp_path):
+    def ask(host, section):
+        return "the node did not finish its answer in time"
+
+    stored = history_read._stored(RunStore(tmp_path), ask, captured("current", "healthy"), "m1", needs_api=False)
+    result = deleted("kubelet.manifest_generated", history=History(stored=stored))
+    (refusal,) = (refusal for refusal in result.refusals if refusal.kind == "directory_restore")
+    assert "could not be searched for the mirror pods (the node did not finish" in refusal.reason
 
 
 def test_the_manifests_are_made_of_the_mirror_pods():

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.upgrade.dropped_edits import dropped
 from ...._diagnose.upgrade.dropped_obstacles import named_paths, questions
 from ...._inspect.upgrade.dropped_files import Accepted, parse_accepted
 from ..read import Known, NodeRead, Reader
-from ..sections import MOST_NODES
+from ..sections import MOST_NODES, ask_script
 
 __all__: list[str] = []
 
@@ -31,11 +29,8 @@ def _read(work: Reader, known: Known, host: str, question: None) -> Accepted:
     named = [path for lost in files for path in named_paths(lost)]
     if not asked and not named:
         return Accepted()
-    try:
-        answer = work.pipe("dropped_accepted.sh", {"questions": asked, "named": named}, _LIMIT, at=host)
-    except AnsibleError as error:
-        return Accepted(str(error))
-    return parse_accepted(asked, named, answer.values) if answer.done else Accepted(answer.late or answer.why)
+    answer = ask_script(work, host, "dropped_accepted.sh", {"questions": asked, "named": named}, _LIMIT)
+    return Accepted(answer.unfinished) if answer.unfinished else parse_accepted(asked, named, answer.values)
 
 
 NodeRead("dropped", 7, "what the programs accept of the dropped edits", _due, _read).register()

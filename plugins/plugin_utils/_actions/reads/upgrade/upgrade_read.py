@@ -4,13 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.upgrade.signs import has_signs, needs_versions
 from ...._inspect.upgrade.upgrade import UpgradeFacts, parse
 from ...._repair.clients.api_access import asking_args
 from ..read import Known, NodeRead, Reader
-from ..sections import MOST_NODES
+from ..sections import MOST_NODES, ask_script
 
 __all__: list[str] = []
 
@@ -36,11 +34,8 @@ def _read(work: Reader, known: Known, host: str, question: None) -> UpgradeFacts
         "asks_api": node.apiserver is not None and node.apiserver.listening,
         "data_dir": node.etcd.data_dir if node.etcd is not None else "",
     }
-    try:
-        answer = work.pipe("upgrade.sh", args, _LIMIT, at=host)
-    except AnsibleError as error:
-        return UpgradeFacts(str(error))
-    return parse(answer.values, answer.rest) if answer.done else UpgradeFacts(answer.late or answer.why)
+    answer = ask_script(work, host, "upgrade.sh", args, _LIMIT)
+    return UpgradeFacts(answer.unfinished) if answer.unfinished else parse(answer.values, answer.rest)
 
 
 NodeRead("upgrade", 4, "the versions of the programs", _due, _read).register()

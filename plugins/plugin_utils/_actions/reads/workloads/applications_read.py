@@ -9,8 +9,6 @@ from datetime import datetime, timezone
 from functools import partial
 from typing import Literal
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.addons.suspects import reader
 from ...._diagnose.applications.accounts import accounts
 from ...._diagnose.applications.job_failures import failure_of
@@ -35,7 +33,7 @@ from ...inspection import in_parallel
 from ..addons_read import whole_objects
 from ..pod_logs import started_pods, unread_pods, with_logs
 from ..read import ClusterRead, Known, Reader
-from ..sections import MOST_NODES, ask_sections
+from ..sections import MOST_NODES, ask_script, ask_sections
 from .service_addresses import with_answers, with_events
 
 __all__ = ["READ_AT", "list_workloads"]
@@ -64,10 +62,10 @@ def list_workloads(work: Reader, cluster: Cluster, names: Collection[str] | None
 
 def _lists(work: Reader, master: Node, form: str, paths: Sequence[str]) -> list[Listed]:
     args = {**asking_args(master), "do": form, "confs": master.layout.admin_confs, "paths": paths}
-    try:
-        return read_lists("\n".join(work.pipe("pod_reads.sh", args, _LIMIT, master.name).rest), len(paths))
-    except AnsibleError as error:
-        return [Listed(0, said=str(error))] * len(paths)
+    answer = ask_script(work, master.name, "pod_reads.sh", args, _LIMIT)
+    if answer.unfinished:
+        return [Listed(0, said=answer.unfinished)] * len(paths)
+    return read_lists("\n".join(answer.rest), len(paths))
 
 
 def _objects(work: Reader, cluster: Cluster, master: Node, paths: Sequence[str]) -> dict[str, tuple[ApiObject, ...]]:

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.applications.containers import why_api_cannot_tell
 from ...._diagnose.edits.components import RUNTIME, is_running
 from ...._inspect.applications.containers import LABELS, NodeContainers, parse
 from ...._inspect.excerpt import excerpt
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ..read import Known, NodeRead, Reader
-from ..sections import MOST_NODES
+from ..sections import MOST_NODES, ask_script
 
 __all__: list[str] = []
 
@@ -42,13 +40,8 @@ def _read(work: Reader, known: Known, host: str, __: None) -> NodeContainers:
         "socket": runtime.socket if runtime else "",
         "runtime_runs": runtime.answers if runtime and runtime.answers is not None else is_running(node, RUNTIME),
     }
-    try:
-        answer = work.pipe("containers.sh", args, _LIMIT, at=host)
-    except AnsibleError as error:
-        return NodeContainers(excerpt(str(error), 200))
-    if not answer.done:
-        return NodeContainers(answer.late or answer.failure or "its answer is incomplete")
-    return parse(answer.rest)
+    answer = ask_script(work, host, "containers.sh", args, _LIMIT)
+    return NodeContainers(excerpt(answer.unfinished, 200)) if answer.unfinished else parse(answer.rest)
 
 
 NodeRead("containers", 39, "the containers of the applications", _due, _read).register()

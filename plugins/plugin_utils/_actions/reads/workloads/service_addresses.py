@@ -6,8 +6,6 @@ import os
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.network.service_addresses import is_in_doubt, to_test
 from ...._inspect.applications.applications import Applications, LoadBalancer
 from ...._inspect.applications.asking import Objects
@@ -16,7 +14,7 @@ from ...._run.store import RunStore
 from ....model import Cluster
 from ...inspection import in_parallel
 from ..read import Reader
-from ..sections import MOST_NODES
+from ..sections import MOST_NODES, ask_script
 
 __all__ = ["with_answers", "with_events"]
 
@@ -59,11 +57,9 @@ def _ask(work: Reader, store: RunStore, hosts: Sequence[str], addresses: Sequenc
     def ask(host: str) -> None:
         if os.getpid() != parent:
             work.after_fork()
-        try:
-            lines = list(work.pipe("service_addresses.sh", {"addresses": " ".join(addresses)}, _LIMIT, at=host).rest)
-        except AnsibleError:
-            lines = []
-        store.put_note(f"service-addresses-{host}", lines)
+        answer = ask_script(work, host, "service_addresses.sh", {"addresses": " ".join(addresses)}, _LIMIT)
+        # A node that has not answered may be the one that announces the addresses to a router.
+        store.put_note(f"service-addresses-{host}", ["bgp unknown"] if answer.unfinished else answer.rest)
 
     in_parallel(list(hosts), ask)
     return {host: store.note(f"service-addresses-{host}") or [] for host in hosts}

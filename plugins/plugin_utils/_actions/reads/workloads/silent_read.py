@@ -7,8 +7,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.fencing.stranded import Stranded, may_hold, silent_nodes, stranded_of
 from ...._diagnose.starting import is_starting
 from ...._diagnose.views.leases import STALE, heartbeats, lease_reporter
@@ -19,6 +17,7 @@ from ...._repair.fencing.running import read_running
 from ....model import Cluster, Node
 from ...fence_command import ask_power
 from ..read import Known, NodeRead, Reader
+from ..sections import ask_script
 
 __all__: list[str] = []
 
@@ -55,12 +54,9 @@ def _may_return(host: Node, known: Known) -> bool:
 def _read(work: Reader, known: Known, host: str, names: tuple[str, ...]) -> dict[str, SilentNode]:
     cluster = known.cluster
     args = {**asking_args(cluster.node(host)), "ca_key": "", "precheck": True, "nodes": list(names)}
-    try:
-        answer = work.pipe("nodes_held.sh", args, 120, at=host)
-    except AnsibleError as error:
-        return dict.fromkeys(names, SilentNode(str(error)))
-    if not answer.done:
-        return dict.fromkeys(names, SilentNode(answer.why))
+    answer = ask_script(work, host, "nodes_held.sh", args, 120)
+    if answer.unfinished:
+        return dict.fromkeys(names, SilentNode(answer.unfinished))
     beats = heartbeats(cluster)
     lines = (line for line in answer.rest if line.startswith(("row ", "@", "curl: ")))
     found = silent.parse("\n".join(lines), names, frozenset(beats.nodes if beats else ()))
@@ -103,16 +99,17 @@ def _witnesses(cluster: Cluster, reporter: str, host: Node) -> list[str]:
 
 def _signs(work: Reader, witnesses: list[str], addresses: tuple[str, ...]) -> tuple[Sign, ...] | None:
     """Return the signs of life that these nodes find, or None if none of them could look."""
-    found: tuple[Sign, ...] | None = None
+    found: list[Sign] = []
+    has_looked = False
     for witness in witnesses:
-        with suppress(AnsibleError):
-            answer = work.pipe("life_signs.sh", {"addresses": list(addresses), "precheck": True}, 60, at=witness)
-            rows = (line.partition(" ") for line in answer.rest if line.startswith(("ip ", "arp ")))
-            signs = (Sign(f"{text} from {witness}", kind == "arp") for kind, __, text in rows)
-            found = (*(found or ()), *signs) if answer.done else found
-        if any(not sign.is_arp for sign in found or ()):
-            break
-    return found
+        answer = ask_script(work, witness, "life_signs.sh", {"addresses": list(addresses), "precheck": True}, 60)
+        rows = (line.partition(" ") for line in answer.rest if line.startswith(("ip ", "arp ")))
+        found += [Sign(f"{text} from {witness}", kind == "arp") for kind, __, text in rows]
+        if any(not sign.is_arp for sign in found):  # even in an unfinished answer
+            return tuple(found)
+        if not answer.unfinished:
+            has_looked = True
+    return tuple(found) if has_looked else None
 
 
 NodeRead("silent", 95, "what silent nodes hold", _due, _read).register()

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.addons.suspects import reader
 from ...._diagnose.pki.stored_tokens import secrets_to_test
 from ...._inspect.pki.stored_tokens import StoredTokens
 from ...._repair.clients.api_access import asking_args
 from ..read import ClusterRead, Known, Reader
+from ..sections import ask_script
 
 __all__: list[str] = []
 
@@ -31,12 +30,9 @@ def _read(work: Reader, known: Known, due: Sequence[tuple[str, ...]]) -> StoredT
     if (master := reader(cluster)) is None:
         return cluster.stored_tokens
     args = {**asking_args(master), "ca_key": "", "precheck": True, "secrets": secrets}
-    try:
-        answer = work.pipe("stored_tokens.sh", args, _LIMIT, at=master.name)
-    except AnsibleError as error:
-        return StoredTokens(secrets, unread=str(error), after_steps=len(cluster.attempts))
+    answer = ask_script(work, master.name, "stored_tokens.sh", args, _LIMIT)
     rejected = tuple(secret for secret in secrets if f"rejected {secret}" in answer.rest)
-    return StoredTokens(secrets, rejected, "" if answer.done else answer.why, len(cluster.attempts))
+    return StoredTokens(secrets, rejected, answer.unfinished, len(cluster.attempts))
 
 
 ClusterRead("stored_tokens", 38, "the tokens in the Secrets of failing pods", _due, _read).register()

@@ -6,15 +6,13 @@ from collections.abc import Iterator
 from itertools import islice
 from typing import NamedTuple
 
-from ansible.errors import AnsibleError
-
 from ...._diagnose.volumes.stuck_volumes import needs_on
 from ...._diagnose.workloads.pods import unregistered_drivers
 from ...._inspect.kubelet.kubelet import KubeletFacts
 from ...._inspect.volumes.volume_state import VolumeState, parse
 from ....model import Cluster, facts_of
 from ..read import Known, NodeRead, Reader
-from ..sections import MOST_NODES
+from ..sections import MOST_NODES, ask_script
 
 __all__: list[str] = []
 
@@ -46,11 +44,8 @@ def _due(known: Known) -> Iterator[tuple[str, _Question]]:
 def _read(work: Reader, known: Known, host: str, question: _Question) -> VolumeState:
     root = facts_of(known.observed.node(host), KubeletFacts).root
     args = {"root": root, "volumes": [" ".join(volume) for volume in question.volumes], "drivers": question.drivers}
-    try:
-        answer = work.pipe("volume_state.sh", args, _LIMIT, at=host)
-    except AnsibleError as error:
-        return VolumeState(question.names, str(error))
-    return parse(question.names, answer.rest) if answer.done else VolumeState(question.names, answer.why)
+    answer = ask_script(work, host, "volume_state.sh", args, _LIMIT)
+    return VolumeState(question.names, answer.unfinished) if answer.unfinished else parse(question.names, answer.rest)
 
 
 NodeRead("volume_state", 37, "the volumes for which pods wait", _due, _read).register()

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible.errors import AnsibleError
-
-from ...._diagnose.apiserver.webhooks import is_connection_telling, key_of, worth_trying
+from ...._diagnose.apiserver.webhooks import guards_pods, is_connection_telling, key_of, worth_trying
 from ...._diagnose.views.rbac import reporting_master
 from ...._inspect.apiserver import webhook_servers
 from ...._inspect.apiserver.webhook_servers import ServerFault, server_of
 from ...._inspect.apiserver.webhooks import Webhook
 from ..read import Known, NodeRead, Reader
+from ..sections import ask_script
 
 __all__: list[str] = []
 
@@ -29,17 +28,17 @@ def _due(known: Known) -> Iterator[tuple[str, tuple[Webhook, ...]]]:
 
 
 def _read(work: Reader, known: Known, host: str, webhooks: tuple[Webhook, ...]) -> dict[str, ServerFault]:
-    servers = list(dict.fromkeys(filter(None, map(server_of, webhooks))))[:_MOST]
-    try:
-        answer = work.pipe("webhook_servers.sh", {"servers": webhook_servers.rows(servers)}, _LIMIT, at=host)
-    except AnsibleError:
-        return {}
-    faults = webhook_servers.parse(servers, answer.rest)
+    for_pods_first = sorted(webhooks, key=guards_pods, reverse=True)
+    servers = list(dict.fromkeys(filter(None, map(server_of, for_pods_first))))
+    asked = servers[:_MOST]
+    answer = ask_script(work, host, "webhook_servers.sh", {"servers": webhook_servers.rows(asked)}, _LIMIT)
+    faults = webhook_servers.parse(asked, answer.rest, answer.unfinished)
+    faults |= dict.fromkeys(servers[_MOST:], ServerFault("untried", f"only {_MOST} servers are tried"))
     found = {}
     for webhook in webhooks:
         server = server_of(webhook)
         fault = faults.get(server) if server else None
-        if fault and (fault.kind == "certificate" or is_connection_telling(webhook, known.observed)):
+        if fault and (fault.kind != "connection" or is_connection_telling(webhook, known.observed)):
             found[key_of(webhook)] = fault
     return found
 

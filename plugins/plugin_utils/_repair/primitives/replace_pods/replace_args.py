@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NotRequired, TypedDict
 
-from ...._diagnose.apiserver.webhooks import unanswered, why_unknown
+from ...._diagnose.apiserver.webhooks import guards_pods, hooks, unanswered, why_unknown, why_untried
 from ...._diagnose.views.leases import heartbeats, unelected
 from ...._diagnose.views.working_apiservers import serving
 from ...._diagnose.workloads.addons import lacks_proxy
@@ -47,9 +47,9 @@ def able_to_replace(node: Node, cluster: Cluster) -> tuple[Node, str]:
         if (pulse := beats.component(name)) is None or not pulse.fresh:
             raise Refuse(f"{name} has no leader, so a deleted pod would not be replaced", later=True)
     need_lists(cluster, "workloads")
-    if why := why_unknown(cluster, "services"):
+    if why := why_unknown(cluster, "services") or why_untried(filter(guards_pods, hooks(cluster)), cluster):
         raise Refuse(f"it is unknown whether a deleted pod would be replaced: {why}")
-    if hook := next((each for each in unanswered(cluster) if {"pods", "*", "*/*"} & set(each.resources)), None):
+    if hook := next(filter(guards_pods, unanswered(cluster)), None):
         raise Refuse(f"the admission webhook {hook.name} does not answer, so a deleted pod may not be replaced")
     master = serving(cluster)[0]
     if lacks_proxy(master, cluster):
