@@ -13,12 +13,9 @@ from collections import Counter
 from pathlib import Path
 
 import pytest
+from builders.manual_examples import examples_of, objections
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import preflight
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES, listed, wrong
-from kuberevive.arguments import read
-from kuberevive.commands import UsageError, named
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import VARIABLES
 
 ROOT = Path(__file__).resolve().parents[3]
 RUNBOOKS = sorted((ROOT / "docs" / "runbooks").glob("*.md"))
@@ -35,16 +32,6 @@ _RETIRED = {
     r"on trial": "trial change",
     r"judg(?:e|es|ed|ing)": "diagnose",
     r"(?:Ansible|on the|to the|from the) controller(?! manager|-)|controller's (?:clock|time)": "control machine",
-}
-_GROUPS = {"masters": ["m1", "m2", "m3"], "workers": ["w1"]}
-_PLACEHOLDERS = {
-    "ADDRESS": "192.0.2.11",
-    "HOST": "m1",
-    "INVENTORY": "hosts.ini",
-    "OBJECT": "node/w1",
-    "PATH": "/srv/etcd.db",
-    "RUN": "20260102T030405Z-1f2e3d4c",
-    "TIME": "20260102T030405Z",
 }
 
 
@@ -66,39 +53,6 @@ def test_the_website_is_built_without_a_warning(tmp_path: Path) -> None:
     ]
 
 
-def _commands_of(text: str) -> list[list[str]]:
-    """The arguments of each line that calls the command."""
-    lines = re.findall(r"^ *kuberevive (\w.*)$", text.replace("\\\n", ""), re.MULTILINE)
-    return [shlex.split(line, comments=True) for line in lines]
-
-
-def _examples_of(text: str) -> list[list[str]]:
-    """Return the arguments of each call in a code block or a sentence, with values for its placeholders.
-
-    A sentence that only names a subcommand gets an inventory, and one that only names consents gets `recover`.
-    """
-    quoted = [shlex.split(call) for call in re.findall(r"`kuberevive\s+(\w[^`]*)`", text)]
-    consents = re.findall(r"`--allow\s+(\w+\.[^`]*)`", text)
-    quoted += [["recover", "-i", "hosts.ini", "--allow", names] for names in consents]
-    calls = [*_commands_of(text), *(words if words[1:] else [*words, "-i", "hosts.ini"] for words in quoted)]
-    placeholder = re.compile(rf"\b(?:{'|'.join(_PLACEHOLDERS)})\b")
-    return [[placeholder.sub(lambda found: _PLACEHOLDERS[found[0]], word) for word in words] for words in calls]
-
-
-def _objections(words: list[str]) -> list[str]:
-    """Return what the parser and the checks of consents and variables have against a call. No host is contacted."""
-    try:
-        request = read(named(words[0]), words[1:])
-    except UsageError as error:
-        return [str(error)]
-    variables = dict(pair for each in request.options.get("extra_vars", []) for pair in own_variables(each).items())
-    return [
-        *preflight._consents(request.own.allow or listed(variables.get("kuberevive_allow")), _GROUPS),
-        *(f"{name} is unknown" for name in variables if name not in VARIABLES),
-        *(problem for name, value in variables.items() if (problem := wrong(name, value))),
-    ]
-
-
 @pytest.fixture
 def beside_an_inventory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
     monkeypatch.chdir(tmp_path)
@@ -108,9 +62,9 @@ def beside_an_inventory(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None
 @pytest.mark.usefixtures("beside_an_inventory")
 def test_the_command_accepts_every_line_of_the_manual() -> None:
     pages = (ROOT / "README.md", *(ROOT / "docs").rglob("*.md"))
-    calls = {shlex.join(words): words for path in pages for words in _examples_of(path.read_text(encoding="utf-8"))}
+    calls = {shlex.join(words): words for path in pages for words in examples_of(path.read_text(encoding="utf-8"))}
     assert any("etcd.quorum_restore=m1" in call for call in calls)
-    assert {call: found for call, words in calls.items() if (found := _objections(words))} == {}
+    assert {call: found for call, words in calls.items() if (found := objections(words))} == {}
 
 
 @pytest.mark.usefixtures("beside_an_inventory")
@@ -128,8 +82,8 @@ def test_the_command_accepts_every_line_of_the_manual() -> None:
     ],
 )
 def test_a_wrong_example_is_noticed(text: str) -> None:
-    (words,) = _examples_of(text)
-    assert _objections(words)
+    (words,) = examples_of(text)
+    assert objections(words)
 
 
 def test_every_page_is_in_the_readme_and_in_the_navigation() -> None:
