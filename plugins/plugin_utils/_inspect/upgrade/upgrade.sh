@@ -29,6 +29,9 @@ kr_kubeadm_facts() {
     sed -n 's|^.*/etcd:||p')"
 }
 
+# kr_own_image COMPONENT DIRECTORY: print the image of that name in the component's manifest, or else the first one.
+kr_own_image() { { kr_images_in "$2/$1.yaml" | grep -E "(^|/)$1[:@]"; kr_images_in "$2/$1.yaml"; } | head -n 1; }
+
 # kr_upgrade_directories: print the newest of kubeadm's directories with their ages, and the image of each manifest.
 kr_upgrade_directories() (
   cd "$KR_ARG_CONF_DIR/tmp" 2>/dev/null || exit 0
@@ -36,8 +39,7 @@ kr_upgrade_directories() (
     sort -rn | head -n 40 | while read -r changed name; do
     echo "directory $((KR_NOW - changed)) $name"
     for component in etcd kube-apiserver kube-controller-manager kube-scheduler; do
-      [ ! -f "$name/$component.yaml" ] ||
-        echo "manifest $component $(kr_images_in "$name/$component.yaml" | head -n 1)"
+      [ ! -f "$name/$component.yaml" ] || echo "manifest $component $(kr_own_image "$component" "$name")"
     done
   done
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TypedDict
@@ -23,55 +24,93 @@ from ..._inspect.kubelet.kubelet import KubeletFacts
 from ..._inspect.text.versions import numbers_of
 from ..._inspect.upgrade.upgrade import BACKUP, STAGED
 from ...model import Cluster, Finding, Node, facts_of
-from ..file_change import FileChange
+from ..file_change import FileChange, moved_away
 from ..guards.last_keys import refuse_if_last_keys
 from ..primitives.restart_component.restart_args import kubelet_reset_args
 from ..prompts.alternatives import of_consent
 from ..registry import KINDS, Case, Planned, Refuse, Restarts, StepKind, Undoing
 from .ways_out import is_chosen_back, refuse_for_installer, way_back
 
-__all__: list[str] = []
+__all__ = ["SavedManifest", "UndoArgs", "refuse_without_keys"]
 
 _UNFINISHED = "kubelet.upgrade_unfinished"
 _NEVER_STARTED = "kubelet.upgrade_undo"  # the consent to go back from versions that have never run
 _RESTORE = "etcd_quorum_restore"
+_ENCRYPTS = re.compile(r"(?m)^[^#\n]*--encryption-provider-config(?![\w-])")
 
 
 def _is_to_go_back(finding: Finding, node: Node, cluster: Cluster) -> bool:
     return is_chosen_back(cluster) or (FINISH not in cluster.allow and bool(not_started(node, cluster)))
 
 
-class _UndoArgs(TypedDict):
-    # NEW IMAGE|OLD IMAGE|MANIFEST
-    rows: list[str]
-    # The components among these that may be running in the new version.
-    running: list[str]
-    # The names of the directories with the manifests that kubeadm has not installed.
+class SavedManifest(TypedDict):
+    """A manifest that the upgrade has replaced, and kubeadm's backup of it."""
+
+    component: str
+    path: str
+    new_image: str
+    source: str
+    old_image: str
+    # The component may be running in the new version.
+    may_run: bool
+
+
+class UndoArgs(TypedDict):
+    """The arguments of upgrade_undo."""
+
+    # In the order in which they go back.
+    manifests: list[SavedManifest]
+    # The directories with the manifests that kubeadm has not installed.
     staged: list[str]
-    conf_dir: str
+    # As in kubelet_reset_args.
+    may_reset: str
 
 
-def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[_UndoArgs]:
-    own, earlier, unstarted = own_manifests(node), earlier_tags(node, cluster), not_started(node, cluster)
-    rows = [
-        f"{own[name].image}|{own[name].image.rpartition(f':{image_tag(own[name].image)}')[0]}:{old}|{own[name].path}"
-        for name, old in reversed(earlier.items())  # no controller may be newer than its API server
-    ]
+def _plan_undo(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[UndoArgs]:
+    earlier, unstarted = earlier_tags(node, cluster), not_started(node, cluster)
+    # No controller may be newer than its API server.
+    manifests = [_saved(node, name, tag, may_run=name not in unstarted) for name, tag in reversed(earlier.items())]
     title = "move away the manifests that kubeadm has prepared for the upgrade"
     if earlier:
         title = f"restore the manifest of {' and '.join(earlier)} {min(earlier.values())} from the backup of kubeadm"
     if GO_BACK not in cluster.allow and _NEVER_STARTED not in cluster.allow:
-        raise Refuse(f"the images of the upgrade are missing, so this would {title}", _NEVER_STARTED, covers=rows)
+        covers = [f"{saved['new_image']}|{saved['old_image']}|{saved['path']}" for saved in manifests]
+        raise Refuse(f"the images of the upgrade are missing, so this would {title}", _NEVER_STARTED, covers=covers)
     consent = GO_BACK if GO_BACK in cluster.allow else _NEVER_STARTED
     if not unstarted:
         _refuse_unsafe(node, cluster)
-    args = _UndoArgs(
-        rows=rows,
-        running=[name for name in earlier if name not in unstarted],
-        staged=[directory.name for directory in facts_about(node).named(STAGED)],
-        conf_dir=node.layout.conf_dir,
+    args = UndoArgs(
+        manifests=manifests,
+        staged=[f"{node.layout.conf_dir}/tmp/{directory.name}" for directory in facts_about(node).named(STAGED)],
+        may_reset=kubelet_reset_args(node, cluster)["may_reset"],
     )
-    return Planned(title, args, consent, sh={**kubelet_reset_args(node, cluster)})
+    return Planned(title, args, consent)
+
+
+def _saved(node: Node, component: str, tag: str, *, may_run: bool) -> SavedManifest:
+    """Return kubeadm's newest backup of the manifest that has this tag. Refuse if there is no usable one."""
+    own, facts, place = own_manifests(node)[component], facts_about(node), f"{node.layout.conf_dir}/tmp"
+    if facts.unread:
+        raise Refuse(f"the backups of kubeadm in {place} could not be read: {facts.unread}")
+    old_image = f"{own.image.rpartition(f':{image_tag(own.image)}')[0]}:{tag}"
+    names = [directory.name for directory in facts.named(BACKUP) if directory.images.get(component) == old_image]
+    if not names:
+        raise Refuse(f"kubeadm has no backup of {component}.yaml with {old_image} in {place}")
+    source = f"{place}/{names[0]}/{component}.yaml"
+    # The inspection only has the texts of recent backups, so the step tests this again.
+    for file in facts_of(node, KubeletFacts).replaced:
+        for copy in file.copies:
+            if (file.path, copy.path) == (own.path, source):
+                refuse_without_keys(file.text, copy.text, source)
+    return SavedManifest(
+        component=component, path=own.path, new_image=own.image, source=source, old_image=old_image, may_run=may_run
+    )
+
+
+def refuse_without_keys(present: str, saved: str, source: str) -> None:
+    """Refuse if the present manifest decrypts Secrets, and the saved one does not."""
+    if _ENCRYPTS.search(present) and not _ENCRYPTS.search(saved):
+        raise Refuse(f"{source} lacks --encryption-provider-config, so Secrets could not be read: finish the upgrade")
 
 
 def _refuse_unsafe(node: Node, cluster: Cluster) -> None:
@@ -110,36 +149,36 @@ def _is_from_before(snapshot: Source, cluster: Cluster, upgrade: Upgrade) -> boo
     return bool(times) and 0 < snapshot.written <= min(times)
 
 
-def _effect_undo(node: Node, args: _UndoArgs) -> Node:
-    kubelet, images = facts_of(node, KubeletFacts), dict(row.split("|")[:2] for row in args["rows"])
+def _effect_undo(node: Node, args: UndoArgs) -> Node:
+    kubelet = facts_of(node, KubeletFacts)
+    images = {saved["new_image"]: saved["old_image"] for saved in args["manifests"]}
     pods = tuple(replace(pod, image=images.get(pod.image, pod.image)) for pod in kubelet.pods)
     node = replace(node, kubelet=replace(kubelet, pods=pods, needs=replace(kubelet.needs, errors=())))
     if node.upgrade is None:
         return node
-    directories = tuple(directory for directory in node.upgrade.directories if directory.name not in args["staged"])
+    moved = {path.rpartition("/")[2] for path in args["staged"]}
+    directories = tuple(directory for directory in node.upgrade.directories if directory.name not in moved)
     return replace(node, upgrade=replace(node.upgrade, directories=directories))
 
 
-def _undo_files(args: _UndoArgs) -> Iterator[FileChange]:
-    for row in args["rows"]:
-        new, old, path = row.split("|", 2)
-        yield FileChange(path, f"is replaced with kubeadm's backup, which has the image {old} instead of {new}")
-    for name in args["staged"]:
-        yield FileChange(f"{args['conf_dir']}/tmp/{name}", "is moved to the run directory")
+def _undo_files(args: UndoArgs) -> Iterator[FileChange]:
+    for saved in args["manifests"]:
+        images = f"{saved['old_image']} instead of {saved['new_image']}"
+        yield FileChange(saved["path"], f"is replaced with {saved['source']}, which has the image {images}")
+    yield from moved_away(args["staged"])
 
 
-StepKind[_UndoArgs](
+StepKind[UndoArgs](
     "upgrade_undo",
     "kubelet",
     3,
     _plan_undo,
     _effect_undo,
     answers=(Case(_UNFINISHED, when=_is_to_go_back),),
-    scripts="upgrade_undo.sh",
-    precheck="upgrade_undo.sh",
+    apply="upgrade_undo_apply.py",
     limit=900,
     alone=True,
-    restarts=Restarts(lambda args: args["running"]),
+    restarts=Restarts(lambda args: [saved["component"] for saved in args["manifests"] if saved["may_run"]]),
     files=_undo_files,
     undo=Undoing("if_named", "the upgrade would be half done again", stops=True),
     doc="""Take back an upgrade that has stopped.

@@ -19,6 +19,7 @@ from builders.probe_functions import probe_section
 from builders.putting import put_args
 from builders.sealed import sealed_answer
 from builders.small_steps import AT_ONCE, Machine
+from builders.upgrades import OLD
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.apiserver.apiserver import ApiserverFacts
@@ -27,6 +28,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.e
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.kubelet.kubelet import KubeletFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pod_needs import PodNeeds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.runtime.runtime import parse as parse_runtime
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrade.upgrade import Directory, UpgradeFacts
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.kubelet.manifests.manifest_alone import (
     recovered,
 )
@@ -138,6 +140,12 @@ def test_the_target_of_a_linked_manifest_is_no_copy(shell: list[str], tmp_path: 
     assert manifest.read_text() == "right"
 
 
+def with_saved(cluster: Cluster, component: str, image: str) -> Cluster:
+    """Return the cluster in which kubeadm has saved a manifest of m2 with this image."""
+    facts = UpgradeFacts(directories=(Directory("kubeadm-backup-manifests-1", 60, {component: image}),))
+    return replace(cluster, nodes=tuple(replace(n, upgrade=facts) if n.name == "m2" else n for n in cluster.nodes))
+
+
 @pytest.mark.parametrize(
     ("is_missing", "allow", "planned"), [(False, True, []), (True, False, []), (True, True, ["upgrade_undo"])]
 )
@@ -150,6 +158,7 @@ def test_an_upgrade_is_undone_only_if_it_never_started(is_missing: bool, allow: 
     cluster = replace(
         changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"] * allow)
     )
+    cluster = with_saved(cluster, "kube-scheduler", "registry.k8s.io/kube-scheduler:v1.36.3")
     findings, _ = diagnose(cluster)
     (root,) = (f for f in findings if not f.cause)
     step = "at kube-scheduler, whose new image is missing" if is_missing else "before kube-apiserver"
@@ -183,6 +192,7 @@ APISERVER_MANIFEST=/a
     pods = tuple(replace(pod, image=image) if "apiserver" in pod.path else pod for pod in pods)
     cluster = changed(cluster, "m2", "apiserver", listening=False, readyz=0)  # the old process has not ended yet
     cluster = replace(changed(cluster, "m2", "kubelet", pods=pods), allow=frozenset(["kubelet.upgrade_undo"]))
+    cluster = with_saved(cluster, "kube-apiserver", "r:5000/kube-apiserver:v1.36.3")
     assert ("upgrade_undo" in [step.kind for step in plan(cluster, diagnose(cluster)[0])[0]]) is is_undone
 
 
@@ -200,8 +210,11 @@ def test_an_upgrade_of_etcd_or_of_a_vendors_images_is_undone(component: str, old
     cluster = replace(
         changed(cluster, "m2", "kubelet", pods=pods, needs=needs), allow=frozenset(["kubelet.upgrade_undo"])
     )
-    (step,), _ = plan(cluster, diagnose(cluster)[0])
-    assert step.args["rows"] == [f"{image}|registry.k8s.io/{component}:{old}|{FOLDER}/{component}.yaml"]
+    old_image = f"registry.k8s.io/{component}:{old}"
+    stopped = with_saved(cluster, component, old_image)
+    (step,), _ = plan(stopped, diagnose(stopped)[0])
+    (saved,) = step.args["manifests"]
+    assert (saved["new_image"], saved["old_image"], saved["path"]) == (image, old_image, f"{FOLDER}/{component}.yaml")
     runs = changed(cluster, "m2", "kubelet", needs=PodNeeds())
     assert [f.code for f in diagnose(runs)[0]] == ["kubelet.upgrade_unfinished"] * (component != "etcd")
 
@@ -215,6 +228,7 @@ def test_a_node_that_has_lost_its_images_is_not_downgraded(component, new, liste
     needs = PodNeeds(errors=tuple(f'Back-off pulling image "{pod.image}": ImagePullBackOff' for pod in pods))
     cluster = changed(changed(cluster, "m2", "kubelet", pods=pods, needs=needs), "m2", "runtime", plane_images=listed)
     cluster = replace(cluster, allow=frozenset(["kubelet.upgrade_undo"]))
+    cluster = with_saved(cluster, component, OLD[component])
     assert "upgrade_undo" not in [step.kind for step in plan(cluster, diagnose(cluster)[0])[0]]
 
 
@@ -235,52 +249,6 @@ def test_nodes_that_an_upgrade_has_not_reached_are_reported() -> None:
         for name in ("m1", "m3")
     ]
     assert plan(cluster, findings)[0] == ()
-
-
-@pytest.mark.needs("root")
-@pytest.mark.parametrize(
-    ("saved", "runs", "result"),
-    [
-        ("v1", "false", "2"),
-        ("v0", "false", "no_backup"),
-        ("v1", "KR_SINCE=$(date +%s)", "changed"),
-        ("v1", "KR_SINCE=1", "changed"),
-        ("v1", 'KR_SINCE=1; [ -z "${waited:-}" ]', "2"),
-    ],
-)
-def test_the_newest_backup_of_that_version_comes_back(
-    shell: list[str], tmp_path: Path, saved: str, runs: str, result: str
-) -> None:
-    manifest = tmp_path / "manifests" / "kube-scheduler.yaml"
-    for number, (folder, tag) in enumerate(
-        (("manifests", "v2"), *((f"tmp/kubeadm-backup-manifests-{n}", t) for n, t in enumerate((saved, saved, "v2"))))
-    ):
-        (tmp_path / folder).mkdir(parents=True)
-        (tmp_path / folder / manifest.name).write_text(f"  - image: 'r/s:{tag}'\n{number}")
-    asked = f"kr_since() {{ {runs}; }}\nkr_wait() {{ waited=yes; case $2 in *end) $3 ;; esac; }}"
-    answer = Machine(tmp_path, shell).run("upgrade_undo.sh", asked, rows=f"r/s:v2|r/s:v1|{manifest}")
-    assert (answer.refused[0] if answer.refused else manifest.read_text()[-1]) == result
-    assert manifest.read_text().endswith("0") == bool(answer.refused)
-
-
-@pytest.mark.needs("root")
-@pytest.mark.parametrize("may_reset", ["yes", ""])
-def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(
-    shell: list[str], tmp_path: Path, may_reset: str
-) -> None:
-    """It does so if it has reached no API server since its start."""
-    manifest = tmp_path / "manifests" / "kube-apiserver.yaml"
-    for folder, tag in (("manifests", "v2"), ("tmp/kubeadm-backup-manifests-1", "v1")):
-        (tmp_path / folder).mkdir(parents=True)
-        (tmp_path / folder / manifest.name).write_text(f"  - image: r/a:{tag}\n")
-    node = f"""
-        kr_since() {{ [ -e {tmp_path}/restarted ]; }}
-        kr_wait() {{ shift 2; "$@"; }}
-        kr_limit() {{ [ "$*" != "90 systemctl restart kubelet.service" ] || : >{tmp_path}/restarted; }}
-    """
-    row = f"r/a:v2|r/a:v1|{manifest}"
-    answer = Machine(tmp_path, shell).run("upgrade_undo.sh", node, rows=row, may_reset=may_reset)
-    assert answer.failure == ("" if may_reset else "kube-apiserver has not started")
 
 
 @pytest.mark.parametrize(

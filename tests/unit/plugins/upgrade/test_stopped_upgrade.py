@@ -287,7 +287,8 @@ def test_a_newer_etcd_gets_no_flag_that_it_rejects():
 def test_going_back_before_the_api_server_keeps_the_new_etcd():
     cluster = upgraded(before(allow=[GO_BACK]), "m1", 1)
     (step,), __ = plan(cluster, diagnose(cluster)[0])
-    assert (step.id, step.args["rows"], step.args["staged"]) == ("upgrade_undo@m1", [], ["kubeadm-upgraded-manifests1"])
+    assert (step.id, step.args["manifests"]) == ("upgrade_undo@m1", [])
+    assert step.args["staged"] == ["/etc/kubernetes/tmp/kubeadm-upgraded-manifests1"]
     assert found(predict(cluster, [step])) == []
 
 
@@ -295,7 +296,10 @@ def test_a_patch_upgrade_goes_back_with_its_api_server_last():
     patch = {name: image.replace("v1.36.3", "v1.36.9") for name, image in OLD.items()}
     cluster = upgraded(before(allow=[GO_BACK]), "m1", 3, new=patch)
     (step,), __ = plan(cluster, diagnose(cluster)[0])
-    assert [row.split("|")[1] for row in step.args["rows"]] == [OLD["kube-controller-manager"], OLD["kube-apiserver"]]
+    assert [saved["old_image"] for saved in step.args["manifests"]] == [
+        OLD["kube-controller-manager"],
+        OLD["kube-apiserver"],
+    ]
 
 
 @pytest.mark.parametrize(

@@ -35,7 +35,9 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
     node.program("kubelet", "echo Kubernetes v1.33.4")
     files = {
         "tmp/kubeadm-upgraded-manifests1/kube-scheduler.yaml": "",
-        "tmp/kubeadm-backup-manifests-1/etcd.yaml": f"    - --data-dir={tmp_path}/data\n    image: r/etcd:3.5.21-0\n",
+        "tmp/kubeadm-backup-manifests-1/etcd.yaml": (
+            f"  - image: r/logs:9.0\n    - --data-dir={tmp_path}/data\n    image: r/etcd:3.5.21-0\n"
+        ),
         "tmp/kubeadm-backup-manifests-0 (copy)/etcd.yaml": "    image: other\n",
         "vault/run0/kubeadm-upgrade-v1.34.3.log": "",
     }
@@ -170,21 +172,6 @@ def test_a_failure_of_kubeadm_is_told(master, output, tries, words):
     answer = finish(master)
     assert (answer.done, len(calls(master)), answer.changed) == (False, tries, "has failed" in words)
     assert words in answer.why
-
-
-@pytest.mark.needs("root")
-@pytest.mark.parametrize("saved_flag", ["--encryption-provider-config=/e", ""])
-def test_a_running_api_server_goes_back_unless_it_would_lose_its_keys(shell, tmp_path, saved_flag):
-    manifest, staged = tmp_path / "manifests/kube-apiserver.yaml", tmp_path / "tmp/kubeadm-upgraded-manifests1"
-    saved = tmp_path / "tmp/kubeadm-backup-manifests-1" / manifest.name
-    for directory in (manifest.parent, staged, saved.parent):
-        directory.mkdir(parents=True)
-    manifest.write_text("    image: r/a:v2\n    - --encryption-provider-config=/e\n")
-    saved.write_text(f"    image: r/a:v1\n    - {saved_flag}\n")
-    runs = f"kr_since() {{ KR_SINCE=9000000000; ! grep -q a:v1 {manifest} || KR_SINCE=9000000009; }}\n{AT_ONCE}"
-    args = {"rows": f"r/a:v2|r/a:v1|{manifest}", "running": "kube-apiserver", "staged": staged.name}
-    answer = Machine(tmp_path, shell).run("upgrade_undo.sh", runs, **args)
-    assert (answer.done, "a:v1" in manifest.read_text(), not staged.exists()) == (bool(saved_flag),) * 3
 
 
 def applied(cluster, manifests):

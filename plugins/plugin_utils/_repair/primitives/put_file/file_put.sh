@@ -7,11 +7,12 @@
 # KR_ARG_GUARD names a function of put_guards.sh. KR_ARG_READER says what must follow the change:
 #   kubelet     is stopped first, and started by a later step
 #   runtime     is restarted if it has read the bad file
-#   static_pod  the kubelet starts the pod, and must not see a temporary file
-# Writes only: what is missing or damaged, and named for a component of the same node.
-# Needs: kubelet_lib.sh runtime_lib.sh put_guards.sh
+#   static_pod  the kubelet starts the pod, and must not see a temporary file. With KR_ARG_COMPONENT, the step waits
+#               for a new process of that name
+# Writes only: what is missing or damaged, or what an upgrade has replaced, and is named for a component of the node.
+# Needs: api.sh kubelet_lib.sh runtime_lib.sh put_guards.sh
 # Requires: mode origin owner path
-# Optional: guard is_secret reader sha256 staged unit
+# Optional: component guard is_secret reader sha256 staged unit
 
 kr_put_hash() { kr_sha256 <"$1"; }
 
@@ -43,8 +44,22 @@ kr_runtime_follows() {
   else kr_runtime_up start; fi
 }
 
+# kr_pod_follows SECOND: wait for a process of the static pod that is newer than the one which started then, if any did.
+kr_pod_follows() {
+  local patience
+  if [ -n "$1" ]; then
+    patience=90
+    set -- kr_newer "$KR_ARG_COMPONENT" "$1"
+  else
+    patience=30
+    set -- kr_since "$KR_ARG_COMPONENT"
+  fi
+  kr_urge_kubelet "$patience" replace "$KR_ARG_COMPONENT" "$@"
+  kr_wait 120 "$KR_ARG_COMPONENT to start" "$@" || kr_fail "$KR_ARG_COMPONENT has not started"
+}
+
 kr_put_replace() {
-  local mode owner changed
+  local mode owner changed started
   mode=$KR_ARG_MODE owner=$KR_ARG_OWNER
   if [ -z "${KR_ARG_STAGED:-}" ] && [ -f "$KR_ARG_PATH" ]; then
     mode=$(stat -L -c %a "$KR_ARG_PATH") owner=$(stat -L -c %u:%g "$KR_ARG_PATH")
@@ -56,6 +71,8 @@ kr_put_replace() {
     kr_refuse not_a_file "$KR_ARG_PATH is a directory that is not empty, or a link to a directory: move it away"
   kr_backup "$KR_ARG_PATH"
   (umask 022; mkdir -p "${KR_ARG_PATH%/*}/") || kr_fail "could not create ${KR_ARG_PATH%/*}"
+  started=''
+  [ -z "${KR_ARG_COMPONENT:-}" ] || started=$(kr_started "$KR_ARG_COMPONENT")
   case ${KR_ARG_READER:-} in
     kubelet) kr_put_content | kr_put_stopped "$KR_ARG_PATH" "$mode" "$owner" ;;
     static_pod) kr_put_content | kr_put_manifest "$KR_ARG_PATH" "$mode" "$owner" ;;
@@ -64,12 +81,18 @@ kr_put_replace() {
   kr_did "restored $KR_ARG_PATH from $KR_ARG_ORIGIN"
   kr_reload_for "$KR_ARG_PATH" # reload now: no later run would see that a reload is due
   [ "${KR_ARG_READER:-}" != runtime ] || kr_runtime_follows "$changed"
+  [ -z "${KR_ARG_COMPONENT:-}" ] || kr_pod_follows "$started"
 }
 
 kr_file_put() {
   [ -z "${KR_ARG_STAGED:-}" ] || kr_put_verify
-  if [ -z "${KR_ARG_GUARD:-}" ] || "kr_guard_$KR_ARG_GUARD"; then kr_put_replace
-  else kr_journal "nothing left: $KR_ARG_PATH is whole"; fi
+  [ "${KR_ARG_READER:-}" != static_pod ] || kr_alone control_plane 300
+  if [ -n "${KR_ARG_GUARD:-}" ] && ! "kr_guard_$KR_ARG_GUARD"; then
+    kr_journal "nothing left: $KR_ARG_PATH is whole"
+    return 0
+  fi
+  kr_no_obstacle
+  kr_put_replace
 }
 
 # The subshell lets the staged copy be removed after a refusal or a failure, too.

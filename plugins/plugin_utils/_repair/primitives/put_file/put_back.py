@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import base64
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Literal
 
 from ...._inspect.backup import BACKUP
@@ -45,7 +45,7 @@ class LostFile:
     # The first source that has the file counts.
     sources: Sequence[Find] = ()
     # A function kr_guard_… of put_guards.sh.
-    guard: Literal["", "cut", "differs", "kubeconfig", "kubelet_config", "kubelet_flags", "manifest"] = ""
+    guard: Literal["", "cut", "differs", "kubeconfig", "kubelet_config", "kubelet_flags", "manifest", "upgraded"] = ""
     # What reads the file, and is stopped or restarted for it: see file_put.sh. systemd is reloaded for a unit.
     reader: Literal["", "kubelet", "runtime", "static_pod"] = ""
     # The arguments of the guard and of the restart.
@@ -74,6 +74,8 @@ class PutBack:
     after: Callable[[Work], Iterable[StepResult]] = _nothing
     # The files are independent: one that is refused does not hold up the others.
     is_partial: bool = False
+    # The files belong together: none is written unless the guards of all agree. Only for sources that give a Text.
+    asks_guards_first: bool = False
 
 
 def put_back(work: Work, step: Step, job: PutBack, write: _Write | None = None) -> Iterator[StepResult]:
@@ -93,6 +95,9 @@ def put_back(work: Work, step: Step, job: PutBack, write: _Write | None = None) 
             found.append((file, _content(work, file, coming)))
         except StepRefused as refusal:
             note(refusal)
+    if job.asks_guards_first:
+        for file, content in found:
+            yield put(work, step, replace(file, sh={**file.sh, "precheck": True}), content)
     yield from job.before(work)
     for file, content in found:
         try:

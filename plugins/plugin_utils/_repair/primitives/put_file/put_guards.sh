@@ -1,9 +1,9 @@
 # shellcheck shell=sh
 # The guards of file_put.sh, which test the node just before KR_ARG_PATH is written. A guard succeeds if the file is to
 # be written, fails if the file is whole by now, and refuses the step if the new file would do harm.
-# Needs: kubelet_lib.sh
+# Needs: api.sh kubelet_lib.sh
 # Requires: path
-# Optional: ca_data ca_file content guessed last may_replace rejected size staged wal
+# Optional: ca_data ca_file component content guessed image last may_replace may_run rejected size staged wal
 
 # kr_put_content: print the new content.
 kr_put_content() {
@@ -103,4 +103,19 @@ kr_guard_manifest() {
   kr_limit 10 ls "$KR_ARG_WAL" 2>/dev/null </dev/null | grep -q '\.wal$' ||
     kr_refuse empty_etcd "$KR_ARG_WAL contains no WAL, and etcd would start without its data"
   [ -z "${KR_ARG_GUESSED:-}" ] || kr_newest_wal
+}
+
+# kr_predates_file: succeed if the process that kr_since has found is older than the manifest.
+kr_predates_file() { [ "$KR_SINCE" -lt "$(stat -c %Z "$KR_ARG_PATH")" ]; }
+kr_predecessor_has_ended() { ! kr_since "$KR_ARG_COMPONENT" || ! kr_predates_file; }
+
+# kr_guard_upgraded: for the manifest of KR_ARG_COMPONENT, to which an upgrade has given the image KR_ARG_IMAGE.
+# KR_ARG_MAY_RUN: the plan has allowed for that version to be running.
+kr_guard_upgraded() {
+  kr_images_in "$KR_ARG_PATH" | grep -qxF -e "$KR_ARG_IMAGE" || return 1
+  # An API server that no longer listens takes up to a minute to end, and would be taken for the restored one.
+  kr_wait 90 "the old $KR_ARG_COMPONENT to end" kr_predecessor_has_ended ||
+    kr_refuse changed "the kubelet has not stopped the old $KR_ARG_COMPONENT"
+  [ -n "${KR_ARG_MAY_RUN:-}" ] || ! kr_since "$KR_ARG_COMPONENT" ||
+    kr_refuse changed "$KR_ARG_COMPONENT is running by now: finish the upgrade"
 }
