@@ -14,7 +14,6 @@ from builders.manual_examples import objections
 from builders.report_schema import SCHEMA
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose import engine
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.common.checklist import CHECKS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.site_checks import definitions
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.consents import CONSENTS
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.options import documented_options
@@ -67,7 +66,9 @@ def test_the_tags_exist(manual):
 
 
 def test_the_variables_metrics_and_alerts_exist(manual):
-    metrics = {f"kuberevive_{name}" for name in re.findall(r'"(\w+)"', text_of("src/kuberevive_run/metrics.py"))}
+    source = text_of("src/kuberevive_run/metrics.py")
+    metrics = {f"kuberevive_{name}" for name in re.findall(r'"(\w+)"', source)}
+    metrics.update(re.findall(r"kuberevive_\w+", source))
     names = {name for name in manual["variables_and_metrics"] if not definitions.is_checks_variable(name)}
     assert names - VARIABLES.keys() - metrics - {"kuberevive_run"} == set()  # the last is a package
     alerts = re.findall(r"alert: (\w+)", text_of("extras/prometheus/kuberevive.rules.yml"))
@@ -75,9 +76,8 @@ def test_the_variables_metrics_and_alerts_exist(manual):
 
 
 def test_the_consents_and_finding_codes_exist(manual):
-    engine.load()
     assert set(manual["consents"]) - CONSENTS.keys() == set()
-    assert set(manual["finding_codes"]) - {code for check in CHECKS for code in check.codes} == set()
+    assert set(manual["finding_codes"]) - engine.finding_types().keys() == set()
 
 
 def test_the_modules_have_their_options_and_choices(manual):

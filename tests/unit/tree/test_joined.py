@@ -1,6 +1,6 @@
 """In each script that is joined for a node, no name has two meanings, and no program lacks a time limit.
 
-The scripts are derived from the code (every kind of step, every pipe(…) call), so new ones are included.
+The scripts are derived from the code (every kind of step, every call of pipe or ask_script), so new ones are included.
 """
 
 from __future__ import annotations
@@ -40,6 +40,8 @@ SENDERS = {
 }
 # These send what the entry of a kind of step names.
 OF_THE_KINDS = {"plugin_utils/_actions/step_base.py", "plugin_utils/_actions/precheck.py"}
+# Its ask_script sends what the caller names.
+OF_THE_READS = "plugin_utils/_actions/reads/sections.py"
 
 
 def sources() -> Iterator[tuple[str, ast.Module]]:
@@ -67,17 +69,22 @@ def constants(path: str, tree: ast.Module) -> dict[str, list[str]]:
     return found
 
 
+def script_of(call: ast.Call) -> ast.expr | None:
+    """The argument that names the scripts, if the call sends any."""
+    if isinstance(call.func, ast.Name) and call.func.id == "ask_script":
+        return call.args[2]
+    if isinstance(call.func, ast.Attribute) and call.func.attr in ("pipe", "pull") and call.args:  # not os.pipe
+        return call.args[0]
+    return None
+
+
 def sent(path: str, tree: ast.Module) -> Iterator[str]:
     """The script lists that this file sends. What cannot be read off is an error: it would escape these tests."""
     known = constants(path, tree)
     for call in ast.walk(tree):
-        if not (
-            isinstance(call, ast.Call) and isinstance(call.func, ast.Attribute) and call.func.attr in ("pipe", "pull")
-        ):
+        script = script_of(call) if isinstance(call, ast.Call) else None
+        if script is None:
             continue
-        if not call.args:  # os.pipe
-            continue
-        script = call.args[0]
         if isinstance(script, ast.Constant):
             yield str(script.value)
         elif isinstance(script, ast.Subscript) and isinstance(script.value, ast.Name) and known.get(script.value.id):
@@ -85,7 +92,7 @@ def sent(path: str, tree: ast.Module) -> Iterator[str]:
         elif isinstance(script, ast.Name) and known.get(script.id):
             yield from known[script.id]
         else:
-            assert path in OF_THE_KINDS, f"{path}:{call.lineno}: what is sent must be plain to read"
+            assert path in (*OF_THE_KINDS, OF_THE_READS), f"{path}:{call.lineno}: what is sent must be plain to read"
 
 
 @cache

@@ -81,9 +81,9 @@ class Account:
         """Tell whether the pod's image cannot be pulled. After a boot, its status may only show an old back-off."""
         if self.pod is None:
             return False
-        return "ImagePull" in self.pod.status or (
-            not self.error.is_logged and bool(search(self.error.text, "pull_fails"))
-        )
+        if "ImagePull" in self.pod.status:
+            return True
+        return not self.error.is_logged and bool(search(self.error.text, "pull_fails"))
 
     @property
     def is_unrelated(self) -> bool:
