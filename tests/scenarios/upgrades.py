@@ -4,8 +4,8 @@
     PYTHONPATH=lab:tests .venv/bin/python -m scenarios.upgrades [--masters 1|3] [NUMBER …]
 
 The numbers are those of `lab/lab cuts`. Without numbers, it plays the cuts that have no row in
-tests/results/upgrades.csv yet. The runs stay in tests/output/upgrade-MASTERS-NUMBER-TRY.
-docs/development/testing.md explains the results.
+tests/results/upgrades.csv yet, in the order of their digests: a series that ends early is a random sample.
+The runs stay in tests/output/upgrade-MASTERS-NUMBER-TRY. docs/development/testing.md explains the results.
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ import time
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
+from operator import attrgetter
 from typing import Any
 
 from kr_lab.cuts import Cut, Cuts, kept_cuts
@@ -190,7 +191,8 @@ def _main() -> None:
     except LabError as error:
         parser.error(str(error))
     tried = _first_tries(cuts)
-    for cut in named or [cut for cut in cuts.cuts if cut.digest not in tried]:
+    untried = [cut for cut in cuts.cuts if cut.digest not in tried]
+    for cut in named or sorted(untried, key=attrgetter("digest")):
         row = played(cuts, cut)
         print(f"{cut.number:3} {row['line']}\n    {row['result']}, {row['version']}, data {row['data']}", flush=True)
     tried = _first_tries(cuts)
