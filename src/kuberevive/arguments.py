@@ -11,8 +11,6 @@ from typing import Any
 from ansible import constants
 from ansible.cli.playbook import PlaybookCLI
 
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.rerun import own_variables
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.variables import consents_in
 from kuberevive.addresses import login
 from kuberevive.commands import Command, UsageError, named
 from kuberevive.own_options import parser_of, refuse
@@ -89,9 +87,12 @@ def _consents(allowed: Sequence[str], extra_vars: Sequence[str]) -> list[str]:
     """Return the consents of --allow, if any, plus those of -e, which our own final -e would otherwise override."""
     if not allowed:
         return []
-    earlier = {name: value for each in extra_vars for name, value in own_variables(each).items()}
+    # Not earlier, because they load the model of a cluster, which a usage error need not wait for.
+    from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import rerun, variables  # noqa: PLC0415
+
+    earlier = {name: value for each in extra_vars for name, value in rerun.own_variables(each).items()}
     try:
-        return [name for each in (earlier.get("kuberevive_allow"), *allowed) for name in consents_in(each)]
+        return [name for each in (earlier.get("kuberevive_allow"), *allowed) for name in variables.consents_in(each)]
     except ValueError as error:
         raise UsageError(f"kuberevive_allow must be {error}") from None
 

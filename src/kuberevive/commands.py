@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import call
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._typed.values import nearest
 
 __all__ = ["COLLECTION", "COMMANDS", "Command", "UsageError", "named", "overview"]
 
@@ -17,8 +16,7 @@ class UsageError(Exception):
     """The command cannot do what was asked. The message says what to do instead."""
 
 
-@dataclass(frozen=True)
-class Command:
+class Command(NamedTuple):
     """A playbook, as the command offers it."""
 
     playbook: str
@@ -76,7 +74,10 @@ def named(word: str) -> Command:
     name = word.removeprefix("kuberevive.cluster.").removeprefix("playbooks/").removesuffix(".yml")
     name = call.subcommand(name.replace("_", "-"))
     if name not in COMMANDS:
-        meant = "" if name.startswith("-") else nearest(name, COMMANDS, 0.6)
+        # Not earlier, so that the help need not wait for its imports.
+        from ansible_collections.kuberevive.cluster.plugins.plugin_utils._typed import values  # noqa: PLC0415
+
+        meant = "" if name.startswith("-") else values.nearest(name, COMMANDS, 0.6)
         advice = f"did you mean {meant}?" if meant else "the command comes first; kuberevive --help lists them"
         raise UsageError(f"{word!r} is not a command: {advice}")
     return COMMANDS[name]

@@ -1,20 +1,20 @@
-"""The entry point: from the arguments to the exit code."""
+"""The entry point: from the arguments to the exit code.
+
+Imports take most of the time of a short command. So Ansible is only loaded to read its options, and the code of the
+collection only once the arguments are valid.
+"""
 
 from __future__ import annotations
 
 import json
 import locale
 import os
+import re
 import sys
-import tempfile
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from pathlib import Path
 from typing import Any
-
-import yaml
-from ansible.release import __version__ as core_version
 
 from kuberevive import process
 from kuberevive.commands import COLLECTION, Command, UsageError, named, overview
@@ -23,20 +23,6 @@ from kuberevive.own_options import parser_of
 __all__ = ["main"]
 
 _WRONG = 2  # the exit code for wrong input, as in the playbooks
-_UNKNOWN_KEY = (
-    "The SSH host key of a node is unknown or has changed. Log in to it once with ssh and compare\n"
-    "the fingerprint, or add --accept-host-keys to trust unknown keys as they are now."
-)
-# What --json adds to the report, as (output key, action, key in the action's result).
-_MORE = (
-    ("runs", "run_info", "runs"),
-    ("undo", "run_undo", "lines"),
-    ("backups", "backup", "backups"),
-    ("files", "backup", "path"),
-    ("files", "cluster_nodes", "path"),
-    ("files", "evidence", "path"),
-    ("files", "kubeconfig_fetch", "path"),
-)
 
 
 def main(argv: Sequence[str] | None = None) -> int:
@@ -47,8 +33,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         _say(1 if words else 2, overview())
         return 0 if words else _WRONG
     if "--version" in words:
-        version = yaml.safe_load((COLLECTION / "galaxy.yml").read_text(encoding="utf-8"))["version"]
-        _say(1, f"kuberevive {version} (ansible-core {core_version}, Python {sys.version.split()[0]})")
+        _say(1, _versions())
         return 0
     if words == ["--schema"]:
         docs = (COLLECTION / "plugins").resolve().with_name("docs")  # a checkout only has links in its collection
@@ -79,45 +64,22 @@ def _run(command: Command, words: Sequence[str]) -> dict[str, Any]:
 
     try:  # not earlier, because importing Ansible checks the locale and reads its configuration
         from kuberevive.arguments import read  # noqa: PLC0415
-        from kuberevive.backup_key import offer_key  # noqa: PLC0415
-        from kuberevive.configured import with_inventory_of_address  # noqa: PLC0415
-        from kuberevive.dialogue import Terminal, repair  # noqa: PLC0415
-        from kuberevive.playbooks import LISTING, Playbooks  # noqa: PLC0415
-        from kuberevive.shutdown import shut_down  # noqa: PLC0415
     except AnsibleError as error:
         raise UsageError(f"Ansible cannot start: {error}") from None
 
     request = read(command, words)
-    command, own = request.command, request.own  # --repair selects another playbook
-    if own.evidence is not None or own.example:
-        from kuberevive.evidence import diagnose_archive  # noqa: PLC0415  # loads all checks, which takes a second
+    from kuberevive.running import run  # noqa: PLC0415
 
-        return diagnose_archive(request)
-    is_preview = any(request.options.get(name) for name in ("check", *LISTING))
-    may_ask, terminal = os.isatty(0) and not own.yes and not is_preview, Terminal(2 if own.json else 1)
-    with tempfile.TemporaryDirectory(prefix="kuberevive-") as directory:
-        configured = with_inventory_of_address(request) if request.addresses else None
-        playbooks = Playbooks(configured or request, Path(directory), began)
-        found = playbooks.find_nodes() if request.addresses and not configured else None
-        if found and (found.exit_code or command.name == "make-inventory"):
-            result = found
-        elif command.name == "shutdown":
-            result = shut_down(playbooks, terminal, may_ask=may_ask)
-        elif command.repairs and may_ask:
-            has_tags = any(set(request.options.get(name) or ()) - {"all"} for name in ("tags", "skip_tags"))
-            has_canaries = command.playbook == "recover-power-loss"
-            result = repair(playbooks.run, own.allow, terminal, has_canaries=has_canaries, has_tags=has_tags)
-        else:
-            result = playbooks.run(own.allow)
-            if may_ask and (public := offer_key(result, terminal)):
-                result = playbooks.run(own.allow, kuberevive_backup_recipients=[public])
-    if "Host key verification failed" in str(result):
-        _say(2, _UNKNOWN_KEY)
-    outcome = {**result.report, "exit_code": result.exit_code, "errors": result.errors, "outcome": result.outcome}
-    for name, action, key in _MORE:
-        if values := {host: each[key] for host, each in result.actions.get(action, {}).items() if key in each}:
-            outcome[name] = sorted(set(values.values()) - {""}) if name == "files" else values
-    return outcome
+    return run(request, began)
+
+
+def _versions() -> str:
+    """Return the text of --version."""
+    from ansible.release import __version__ as core_version  # noqa: PLC0415
+
+    galaxy = (COLLECTION / "galaxy.yml").read_text(encoding="utf-8")
+    (version,) = re.findall(r"(?m)^version: (.+)$", galaxy)  # as pyproject.toml reads it
+    return f"kuberevive {version} (ansible-core {core_version}, Python {sys.version.split()[0]})"
 
 
 def _remove_notes(child: int) -> None:

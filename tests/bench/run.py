@@ -15,6 +15,7 @@ renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_r
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
 commands  each command on 4 and on 40 pretended hosts ÷ diagnose; needs no lab: see commands.py
+start     --help, --version and usage errors ÷ those of 2.0.0, in processor time; needs no lab: see start.py
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in processor time; needs no lab
 quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh: see quorum.py.
@@ -408,6 +409,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "reboot": reboot,
     "simulated": simulated,
     "commands": partial(script, "commands.py"),
+    "start": partial(script, "start.py"),
     "output": output,
     "judging": judging,
     "recovery": partial(script, "repairs.py", words=["recovery"]),

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import json
 import os
-from dataclasses import asdict, dataclass, field
-from typing import Any
+from collections.abc import Sequence
+from typing import Any, NamedTuple
 
 __all__ = ["VARIABLE", "Call", "current", "subcommand"]
 
 VARIABLE = "KUBEREVIVE_CALL"  # the environment variable that carries the Call
 
 
-@dataclass(frozen=True)
-class Call:
+class Call(NamedTuple):
     """How the operator called the command. Ansible's own options cannot show that: they name temporary files."""
 
     program: str
@@ -28,11 +27,11 @@ class Call:
     # This is a run with --check, after which the command asks for consents and whether to make the changes.
     is_preview: bool = False
     # The arguments that start the command again, even if it is not on the PATH.
-    launcher: list[str] = field(default_factory=list)
+    launcher: Sequence[str] = ()
 
     def encoded(self) -> str:
         """Return the call as JSON, for the environment variable."""
-        return json.dumps(asdict(self), default=str)
+        return json.dumps(self._asdict(), default=str)
 
 
 def current() -> Call | None:

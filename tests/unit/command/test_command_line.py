@@ -11,6 +11,7 @@ from configparser import ConfigParser
 from pathlib import Path
 
 import pytest
+import yaml
 
 from kuberevive import process
 from kuberevive.addresses import Login, login
@@ -29,14 +30,38 @@ def test_each_playbook_has_a_command_and_those_that_repair_ask() -> None:
     assert {each.playbook for each in COMMANDS.values() if each.repairs} == repairing
 
 
-@pytest.mark.parametrize("words", [["--help"], ["recover", "--help"]])
-def test_the_help_loads_no_checks_and_no_facts(words: list[str]) -> None:
-    env = {**os.environ, "PYTHONPATH": f"{ROOT}/src:{ROOT}/collections"}
-    argv = [sys.executable, "-X", "importtime", "-m", "kuberevive", *words]
-    imports = subprocess.run(argv, env=env, capture_output=True, text=True, check=True).stderr
-    assert "kuberevive.commands" in imports
-    assert "._diagnose" not in imports
-    assert "._inspect" not in imports
+def imported(words: str, folder: Path) -> set[str]:
+    """Return the parts of the names of all modules that the command loads, in a folder without an inventory."""
+    env = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
+    env["PYTHONPATH"] = f"{ROOT}/src:{ROOT}/collections"
+    argv = [sys.executable, "-X", "importtime", "-m", "kuberevive", *words.split()]
+    lines = subprocess.run(argv, env=env, cwd=folder, capture_output=True, text=True, check=False).stderr.splitlines()
+    assert not any(line.startswith("Traceback") for line in lines)
+    modules = {line.rpartition("|")[2].strip() for line in lines if line.startswith("import time:")}
+    assert "kuberevive.commands" in modules
+    return {part for module in modules for part in module.split(".")}
+
+
+OF_A_RUN = {"_inspect", "model", "_diagnose", "_repair", "_report", "running"}
+OF_ANSIBLE = {"cli", "jinja2", "yaml", "cryptography"}
+
+
+@pytest.mark.parametrize("words", ["", "--help", "recover --help", "--schema", "diagnos", "rollback --run"])
+def test_the_help_loads_neither_ansible_nor_the_code_of_a_run(words: str, tmp_path: Path) -> None:
+    assert imported(words, tmp_path) & {"ansible", "dataclasses", *OF_ANSIBLE, *OF_A_RUN} == set()
+
+
+def test_the_version_loads_only_that_of_ansible(tmp_path: Path, capfd: pytest.CaptureFixture[str]) -> None:
+    assert imported("--version", tmp_path) & {*OF_ANSIBLE, *OF_A_RUN} == set()
+    assert main(["--version"]) == 0
+    version = yaml.safe_load((ROOT / "galaxy.yml").read_text("utf-8"))["version"]
+    assert capfd.readouterr().out.startswith(f"kuberevive {version} (ansible-core 2.")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("words", ["diagnose --nope", "diagnose -i nowhere.ini"])
+def test_an_error_in_the_options_of_ansible_loads_no_code_of_a_run(words: str, tmp_path: Path) -> None:
+    assert imported(words, tmp_path) & OF_A_RUN == set()
 
 
 @pytest.mark.parametrize("word", ["recover", "recover-power-loss.yml", "kuberevive.cluster.recover_power_loss"])
