@@ -12,7 +12,7 @@ from typing import Any
 from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
-from ..plugin_utils._actions.reads.backup_read import open_backup
+from ..plugin_utils._actions.reads.backup_read import open_backup, verify
 from ..plugin_utils._actions.screen import say
 from ..plugin_utils._actions.step_base import StepBase
 from ..plugin_utils._backup import keys, store
@@ -156,6 +156,7 @@ class ActionModule(StepBase):
             return {}
         self.store.put_note("backup-tried", True)
         backup = open_backup(self._cluster(), *map(self._option, ("location", "endpoint", "key")))
+        verify(self, backup)
         self.store.put_backup(backup)
         return {"path": f"{backup.location}/{backup.name}"}
 

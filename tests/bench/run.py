@@ -22,6 +22,7 @@ quorum    a lost quorum restored by us, by etcd-recovery and by oracle_quorum.sh
           Runs only by name, because it takes an hour
 bulk      snapshots, copies and a member replacement at 200 MiB and 2 GiB ÷ etcdctl, ssh and a script: see bulk.py
 backup    backup.yml and restore-cluster.yml at 1 GiB ÷ etcdctl, ssh and age, and ÷ a script: see backup.py
+backup_reading  each reading of a synthetic backup on the control machine; needs no lab: see backup_reading.py
 objects   diagnose with 5,000 Nodes, 3,000 ClusterRoles and 20,000 CSRs ÷ with a tenth of them: see many_objects.py
 pods      diagnose with 5,000 healthy pods ÷ that of 1.3.0, and with ten times as many; pretended: see many_pods.py
 encryption  which key opens which of 50,000 secrets ÷ `etcdctl get --prefix` of them into /dev/null;
@@ -422,6 +423,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "pods": pods,
     "bulk": partial(script, "bulk.py"),
     "backup": partial(script, "backup.py"),
+    "backup_reading": partial(script, "backup_reading.py"),
 }
 
 

@@ -78,6 +78,9 @@ class Unpacker:
             raise BackupError(f"{name} is no backup of Kuberevive: it does not begin with {_INDEX}")
         self.index = index_of(b"".join(self._chunks(first)), name)
         self._left = {blob.name: blob for blob in _members(self.index)}
+        # The members whose checksum has not been confirmed, and the rest of the member that was returned last.
+        self._unchecked = dict.fromkeys(self._left)
+        self._current: Iterator[bytes] = iter(())
 
     def files(self, hosts: Iterable[str]) -> dict[str, dict[str, bytes]]:
         """Return the contents of these hosts' files, by host and path."""
@@ -96,18 +99,20 @@ class Unpacker:
         """Skip to a member and return its chunks. The checksum is verified only after the last chunk."""
         while (found := self._next()) is not None:
             if found[0] == blob:
-                return found[1]
+                self._current = found[1]
+                return self._current
             _drain(found[1])
         raise self._lacking(blob.name)
 
     def verify(self) -> None:
         """Read the rest of the archive, and check that all members are present and intact."""
+        _drain(self._current)
         while (found := self._next()) is not None:
             _drain(found[1])
         while self._plain.read(_PIECE):  # only its last block shows that an encrypted file is whole
             pass
-        if self._left:
-            raise self._lacking(next(iter(self._left)))
+        if self._unchecked:
+            raise self._lacking(next(iter(self._unchecked)))
 
     def _lacking(self, member: str) -> BackupError:
         """Return the error for an archive that lacks `member`."""
@@ -125,8 +130,12 @@ class Unpacker:
                 f"{self._name} is not used, because {info.name[:200]!r} in it leaves its directory "
                 "or is not as in its index"
             )
+        return blob, self._content(blob, info)
+
+    def _content(self, blob: Blob, info: tarfile.TarInfo) -> Iterator[bytes]:
         why = f"{blob.name} in {self._name} does not match its checksum: use another backup"
-        return blob, _checked(blob, self._chunks(info), why)
+        yield from _checked(blob, self._chunks(info), why)
+        del self._unchecked[blob.name]
 
     def _chunks(self, info: tarfile.TarInfo) -> Iterator[bytes]:
         with self._as_tar():

@@ -19,7 +19,7 @@ from .index import as_json, receipt_of
 from .keys import identities
 from .streams import CHUNK, Reader, Writer
 
-__all__ = ["Store", "check_writable", "located", "opened", "prune", "put_backup", "receipts"]
+__all__ = ["Store", "check_writable", "fits_receipt", "located", "opened", "prune", "put_backup", "receipts"]
 
 _ATTEMPTS = 5  # to find a free name for an archive
 
@@ -71,6 +71,13 @@ def receipts(store: Store) -> list[Receipt]:
     sizes = store.sizes()
     found = [_receipt(store, name, sizes) for name in sizes if parts_of(name)[0]]
     return sorted((each for each in found if each is not None), key=lambda each: (each.made, each.name))
+
+
+def fits_receipt(store: Store, name: str) -> bool:
+    """Tell whether the archive has the size that its receipt records, so that it was not cut off."""
+    sizes = store.sizes()
+    receipt = _receipt(store, name, sizes) if name in sizes else None
+    return receipt is not None and receipt.proof is not None
 
 
 def _receipt(store: Store, name: str, sizes: dict[str, int]) -> Receipt | None:

@@ -10,6 +10,8 @@ import re
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from ..codec import OPTIONAL
+
 __all__ = [
     "BACKUP",
     "FORMAT",
@@ -220,7 +222,7 @@ class Receipt:
 
 @dataclass(frozen=True)
 class Backup:
-    """An archive that this run has read to its end, and found whole."""
+    """An archive whose index this run has read. Cluster.verified_backup says whether all of it was read."""
 
     # Its directory, or s3://BUCKET/PREFIX.
     location: str
@@ -231,6 +233,8 @@ class Backup:
     endpoint: str = ""
     # Other archives of the location that the operator may prefer: the name, and the reason.
     alternatives: dict[str, str] = field(default_factory=dict)
+    # The archive has the size that its receipt records.
+    fits_receipt: bool = field(default=False, metadata=OPTIONAL)
 
 
 def parts_of(name: str) -> tuple[str, str]:

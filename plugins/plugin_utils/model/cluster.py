@@ -194,6 +194,8 @@ class Cluster:
     etcd_only: tuple[Node, ...] = ()
     # The backup that the operator gave this run, with its key.
     backup: Backup | None = None
+    # The name of that archive, once the run has read it to its end and found it whole.
+    verified_backup: str = field(default="", metadata=OPTIONAL)
     # (host, path) -> what can be salvaged from that etcd file. Read only if the cluster may have to continue from one.
     salvages: dict[tuple[str, str], Salvage] = field(default_factory=dict)
     # (host, path) -> the pods and volumes in that etcd file. Only read for the source of a restore.

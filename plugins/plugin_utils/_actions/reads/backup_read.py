@@ -1,9 +1,13 @@
-"""Open the operator's backup, so that repairs can use it as one more source."""
+"""Open the operator's backup, so that repairs can use it as one more source, and verify it before they begin.
+
+Checks and plans only need the index, which is at the beginning of the archive.
+"""
 
 from __future__ import annotations
 
 import os
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from ansible.errors import AnsibleActionFail
 from ansible.utils.display import Display
@@ -12,15 +16,16 @@ from ..._backup import keys, store
 from ..._backup.choice import chosen
 from ..._backup.errors import BackupError
 from ..._diagnose.common.sizes import age
-from ..._diagnose.views.backups import authorities, other_backups, traits_of
-from ..._inspect.backup import Backup
+from ..._diagnose.views.backups import authorities, other_backups, restore_consent, traits_of
+from ..._inspect.backup import BACKUP, Backup
+from ..._repair.etcd.restore.whole_backup import placed_in_backup, verify_backup
 from ..._report.terminal import plain
 from ..._run.settings.places import inventory_directory
 from ...model import Cluster
 from ..screen import say
 from .read import ClusterRead, Known, Reader
 
-__all__ = ["open_backup"]
+__all__ = ["open_backup", "verify"]
 
 _LOCATION = "~/kuberevive-backups"  # as in the defaults of the role survey, which a module lacks
 _FAILED = "backup-failed"  # the note of why the backup cannot be used
@@ -28,7 +33,7 @@ _AWAY = "backup-key-away"  # the note that the run goes on without the backup
 
 
 def open_backup(cluster: Cluster, location: str, endpoint: str, key: str) -> Backup:
-    """Choose the archive and verify all of it, so that a truncated archive changes no node. Raises BackupError."""
+    """Choose the archive and read its index. Raises BackupError."""
     keys.identities(key)
     (place, name), known = store.located(location, endpoint), authorities(cluster)
     hosts = [node.name for node in (*cluster.hosts, *cluster.unseen)]
@@ -40,12 +45,19 @@ def open_backup(cluster: Cluster, location: str, endpoint: str, key: str) -> Bac
             raise BackupError(
                 f"{place.location}/{name} is the backup of another cluster, because {how}: name the right one"
             )
-        unpacker.verify()
-    backup = Backup(place.location, name, index, key, endpoint, others)
+    backup = Backup(place.location, name, index, key, endpoint, others, store.fits_receipt(place, name))
     doubt = f", but was not proven: {'; '.join(index.proof.problems)}" if index.proof.problems else ""
-    sentence = f"The backup {name} from {age(index.made, cluster.now)} is whole{doubt}{other_backups(backup)}."
+    sentence = (
+        f"The backup {name} from {age(index.made, cluster.now)} opens with this key{doubt}{other_backups(backup)}."
+    )
     say(plain(sentence))
     return backup
+
+
+def verify(work: Reader, backup: Backup) -> None:
+    """Read the backup to its end, so that a damaged archive changes no node. Raises BackupError."""
+    verify_backup(work, backup)
+    say(plain(f"The backup {backup.name} is whole."))
 
 
 def _is_needed(known: Known) -> bool:
@@ -53,13 +65,16 @@ def _is_needed(known: Known) -> bool:
     return known.scope.purpose in ("plan", "module")
 
 
-def _due(known: Known) -> Iterator[str]:
+def _is_given(known: Known) -> bool:
     settings = known.scope.settings
-    is_given = settings.get("kuberevive_backup_key") or settings.get("kuberevive_backup_needed")
-    if not is_given or known.store.note(_AWAY):
+    return bool(settings.get("kuberevive_backup_key") or settings.get("kuberevive_backup_needed"))
+
+
+def _due(known: Known) -> Iterator[str]:
+    if not _is_given(known) or known.store.note(_AWAY):
         return
     if known.observed.backup is None and (_is_needed(known) or not known.store.note(_FAILED)):
-        yield str(settings.get("kuberevive_backup", _LOCATION) or "")
+        yield str(known.scope.settings.get("kuberevive_backup", _LOCATION) or "")
 
 
 def _is_kept_elsewhere(work: Reader, known: Known, key: str) -> bool:
@@ -81,13 +96,70 @@ def _read(work: Reader, known: Known, locations: Sequence[str]) -> Backup | None
         try:
             return open_backup(known.observed.before_boot or known.observed, locations[0], endpoint, key)
         except BackupError as error:
-            known.store.put_note(_FAILED, why := plain(str(error)))
+            why = plain(str(error))
+    _give_up(known, why)
+    return None
+
+
+def _give_up(known: Known, why: str) -> None:
+    """Warn that the run goes on without the backup, or raise AnsibleActionFail if repairs would begin."""
+    known.store.put_note(_FAILED, why)
     if _is_needed(known):
         is_optional = not known.scope.settings.get("kuberevive_backup_needed")
         hint = ". To repair without a backup, add -e kuberevive_backup_key=" if is_optional else ""
         raise AnsibleActionFail(f"{why}{hint}")
     Display().warning(f"the backup is not used: {why}")
-    return None
+
+
+def _due_whole(known: Known) -> Iterator[str]:
+    cluster, backup = known.observed, known.observed.backup
+    if backup is None or cluster.verified_backup == backup.name or not _is_given(known):
+        return
+    is_restore_source = any(path == backup.name for __, path in cluster.placed)
+    if is_restore_source or not backup.fits_receipt or _is_before_repairs(known):
+        yield backup.name
+
+
+def _is_before_repairs(known: Known) -> bool:
+    """Tell whether a step or a question may follow. Any step counts: it may uncover a fault that needs the backup."""
+    if not _is_needed(known) and not known.scope.phases:
+        return False
+    return bool(known.diagnosis.steps or known.diagnosis.refusals)
+
+
+def _read_whole(work: Reader, known: Known, names: Sequence[str]) -> str:
+    """Verify the archive, and return its name. Raise AnsibleActionFail if repairs would begin with a damaged one."""
+    backup = known.observed.backup
+    if backup is None:
+        return ""
+    if _restore_follows(known):
+        placed_in_backup(work, backup)  # verifies, too: once the machines are rebuilt, this would be a further reading
+    try:
+        verify(work, backup)
+    except BackupError as error:
+        _forget_backup(known, why := plain(str(error)))
+        _give_up(known, why)
+        return ""
+    return backup.name
+
+
+def _restore_follows(known: Known) -> bool:
+    """Tell whether this run takes the cluster back to the backup, with the operator's consent."""
+    consent = restore_consent(known.observed)
+    return not known.scope.check_mode and any(consent in step.consent.split() for step in known.diagnosis.steps)
+
+
+def _forget_backup(known: Known, why: str) -> None:
+    """Take the backup out of the facts, so that no plan counts on it."""
+    known.store.put_fact("backup", None)
+    if (proof := known.observed.encryption) is None:
+        return
+    of_nodes = tuple(candidate for candidate in proof.candidates if candidate.host != BACKUP)
+    if of_nodes != proof.candidates:
+        unread = (*proof.unread, f"{BACKUP}: {why}")
+        known.store.put_fact("encryption", replace(proof, candidates=of_nodes, unread=unread))
 
 
 ClusterRead("backup", 10, "the backup", _due, _read).register()
+# The last of all, so that it sees the plan that the other reads lead to.
+ClusterRead("verified_backup", 200, "the rest of the backup", _due_whole, _read_whole).register()

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 
 from ansible.errors import AnsibleError
 
@@ -11,18 +11,17 @@ from ..._inspect.etcd.placed import Placed
 from ..._inspect.fencing.running import Running
 from ..._repair.etcd.restore.salvage import files_on
 from ..._repair.etcd.restore.salvage_keys import keys_of
+from ..._repair.etcd.restore.whole_backup import placed_in_backup
 from ..._repair.fencing.running import read_running
-from ..._repair.transfer.archived import unpacked
 from ..._repair.work import StepStopped
 from ..._salvage.placement import placement
-from ..._salvage.stream import Files, ReadFailed, Stream, Unsalvageable
+from ..._salvage.stream import ReadFailed, Unsalvageable
 from ...model import Cluster
 from .read import ClusterRead, Known, NodeRead, Reader
 
 __all__ = ["read_placed"]
 
 _File = tuple[str, str]  # host and path
-_BLOCK = 4096  # bytes; a snapshot's checksum follows its last block
 
 
 def _source(known: Known) -> Source | None:
@@ -42,15 +41,9 @@ def _read_file(work: Reader, known: Known, files: Sequence[_File]) -> dict[_File
 
 def read_placed(work: Reader, cluster: Cluster, host: str, path: str) -> Placed:
     """Return the pods and volumes in this file of etcd, which is on the host or in the operator's backup."""
-    backup = cluster.backup
-
-    def of_backup(use: Callable[[Stream], None]) -> None:
-        with unpacked(work) as unpacker:
-            use(Stream(unpacker.member(unpacker.index.snapshot)))
-
+    if cluster.backup is not None and path == cluster.backup.name:
+        return placed_in_backup(work, cluster.backup)
     try:
-        if backup is not None and path == backup.name:
-            return placement(Files(backup.index.snapshot.size // _BLOCK * _BLOCK, (), of_backup), keys_of(work))
         if work.streams(host):
             return placement(files_on(work, host, path), keys_of(work))
     except (AnsibleError, ReadFailed, StepStopped, Unsalvageable) as error:

@@ -11,27 +11,44 @@ from ansible.errors import AnsibleError
 from ..._backup.archive import Unpacker, blob_of
 from ..._backup.errors import BackupError
 from ..._backup.store import located, opened
-from ..._inspect.backup import Blob, Entry
+from ..._inspect.backup import Backup, Blob, Entry
 from ..work import StepRefused, Work
 
-__all__ = ["WORK", "archived", "archived_entry", "archived_manifest", "place_for", "stage", "unpacked", "workplace"]
+__all__ = [
+    "WORK",
+    "archived",
+    "archived_entry",
+    "archived_manifest",
+    "place_for",
+    "reopened",
+    "stage",
+    "unpacked",
+    "workplace",
+]
 
 WORK = "backup_work.sh"
 
 
 @contextmanager
 def unpacked(work: Work) -> Iterator[Unpacker]:
-    """Open the run's backup. Refuse if there is none, or if it is no longer the archive that the run verified."""
+    """Open the run's backup. Refuse if there is none, or if it is no longer the archive that the run opened."""
     backup = work.store.backup()
     if backup is None:
         raise StepRefused("no_backup", "this run has no backup: set kuberevive_backup and kuberevive_backup_key")
     try:
-        with opened(located(backup.location, backup.endpoint)[0], backup.name, backup.key) as unpacker:
-            if unpacker.index != backup.index:
-                raise BackupError(f"{backup.name} was replaced after it was verified: run again")
+        with reopened(backup) as unpacker:
             yield unpacker
     except BackupError as error:
         raise StepRefused("backup", str(error)) from None
+
+
+@contextmanager
+def reopened(backup: Backup) -> Iterator[Unpacker]:
+    """Open the archive again. Raise BackupError if it is damaged, or has another index by now."""
+    with opened(located(backup.location, backup.endpoint)[0], backup.name, backup.key) as unpacker:
+        if unpacker.index != backup.index:
+            raise BackupError(f"{backup.name} was replaced after it was opened: run again")
+        yield unpacker
 
 
 def archived_entry(work: Work, host: str, path: str) -> Entry | None:

@@ -8,8 +8,10 @@ import random
 import subprocess
 import tarfile
 import tracemalloc
+from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
+from itertools import islice
 from pathlib import Path
 
 import pyrage
@@ -117,6 +119,17 @@ def _with_entry(**fields):
 def test_an_archive_that_was_put_together_wrongly_is_refused(place, key, change, words):
     with pytest.raises(BackupError, match=words):
         verified(place, repacked(place, key, change), key)
+
+
+@pytest.mark.parametrize("chunks_read", [0, 1, 2])
+def test_a_member_that_was_only_begun_is_verified_with_the_rest(place, key, chunks_read):
+    name = repacked(place, key, lambda members: members[-1].__setitem__(1, DATA[::-1]))
+    with store.opened(place, name, key.path) as unpacker:
+        chunks = unpacker.member(INDEX.snapshot)
+        with suppress(BackupError):  # even if its reader has ignored the error
+            list(islice(chunks, chunks_read))
+        with pytest.raises(BackupError, match=r"etcd/snapshot\.db"):
+            unpacker.verify()
 
 
 def test_fields_of_a_later_release_are_ignored(place, key):

@@ -27,6 +27,7 @@ _TABLE = "known of each runtime, and asked of no node"
 YES_OR_NO = {
     "Stored.is_from_api": "says where the text beside it was read; without that text, it means nothing",
     "OtherData.is_deleted": "only there if the open database was compared with that at its path",
+    "Backup.fits_receipt": "without a yes, the archive is read to its end",
     "Receipt.is_unreadable": "from the listing of the location, which has the name of each receipt",
     "Receipt.is_damaged": "from the listing of the location, which has the size of each archive",
     "VolumeFacts.has_running_pods": "from the same listing as the volumes, without which no kubelet is held",

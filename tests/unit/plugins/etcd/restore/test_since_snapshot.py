@@ -9,6 +9,7 @@ from builders.controller_nodes import node
 from builders.real_etcd import files_of
 from builders.silent import OFF
 from builders.small_steps import AT_ONCE, Machine
+from builders.snapshots import snapshot_of
 from builders.work import Work
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.etcd.since_snapshot import (
@@ -29,7 +30,6 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.re
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.etcd.restore.stopped_kubelets import Stopped
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import Refuse
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.cipher import Keys
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.fresh import FreshDatabase
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.placement import placement
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._salvage.wire import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Cluster
@@ -65,9 +65,7 @@ DB = (stateful(1), pod("db-0", "w1", "data-db-0"), claim("data-db-0", "pv-1"), s
 
 
 def database(*objects):
-    values = [coded(1, key) + coded(2, n) + coded(3, n) + coded(5, value) for n, (key, value) in enumerate(objects, 2)]
-    sizes = [(n.to_bytes(8, "big") + b"_" + bytes(8), len(value)) for n, value in enumerate(values, 2)]
-    return files_of(b"".join(FreshDatabase(sizes, {b"meta": {}}).data(iter(values))))
+    return files_of(snapshot_of(*objects))
 
 
 def snapshot(*objects):
