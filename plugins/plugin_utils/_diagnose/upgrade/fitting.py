@@ -1,19 +1,35 @@
-"""Which manifest fits a component that an upgrade has left without a usable one. Pure."""
+"""Which versions may start on the data, and which manifest replaces one that an upgrade has lost. Pure."""
 
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 
-from ..._inspect.text.manifests import CONTROL_PLANE
+from ..._inspect.backup import Machine
+from ..._inspect.text.manifests import CONTROL_PLANE, ManifestUnreadable, image_of, pod_of
 from ..._inspect.text.versions import numbers_of
+from ..._inspect.text.yaml_text import load_yaml
 from ..._inspect.upgrade.upgrade import BACKUP, KUBELET_BACKUP, STAGED, Directory
 from ...model import Cluster, Node
-from ..views.static_pods import own_manifests, tag_of
+from ..views.static_pods import own_manifests, tag_of, versions
 from .progress import KUBERNETES, Version, facts_about, image_tag, image_version, made_by_this_kubeadm, upgrade_of
 
-__all__ = ["Fitting", "fitting_manifest", "is_etcd_too_old", "is_older_than_data", "with_image"]
+__all__ = [
+    "Fitting",
+    "fitting_manifest",
+    "image_in",
+    "is_etcd_too_old",
+    "is_older_than_data",
+    "oldest_versions",
+    "why_backup_too_old",
+    "why_image_too_old",
+    "why_too_old",
+    "with_image",
+]
 
+_API = "kube-apiserver"
 _REJECTS_EXPERIMENTAL_FLAGS = (3, 7)  # the first such etcd
 
 
@@ -28,8 +44,78 @@ class Fitting:
 
 
 def is_older_than_data(image: str, data_version: str) -> bool:
-    """Tell whether this image of etcd is known to be too old for data of that version."""
+    """Tell whether this image is known to be too old for data of that version, which is MAJOR.MINOR."""
     return () < image_version(image)[:2] < numbers_of(data_version)
+
+
+def oldest_versions(node: Node, cluster: Cluster) -> dict[str, str]:
+    """Map etcd and the API server to the oldest MAJOR.MINOR that may start on the node, as far as that is known.
+
+    Both convert what they store, and an earlier minor version cannot be trusted to read it.
+    """
+    etcd = [numbers_of(facts_about(master).etcd_data) for master in cluster.masters]
+    found = {"etcd": max([_last_ready(node, "etcd"), *etcd]), _API: _oldest_apiserver(node, cluster)}
+    return {component: f"{version[0]}.{version[1]}" for component, version in found.items() if version}
+
+
+def image_in(path: str, text: str) -> tuple[str, str]:
+    """Return the component and its image if this is a manifest of etcd or the API server, else two empty texts."""
+    try:
+        pod = pod_of(text)
+    except ManifestUnreadable:
+        return "", ""
+    metadata = pod.get("metadata")
+    names = (path.rpartition("/")[2].partition(".")[0], metadata.get("name") if isinstance(metadata, dict) else "")
+    for component in ("etcd", _API):
+        if component in names:
+            with suppress(KeyError):  # a container without an image starts nothing
+                return component, image_of(pod, component)
+    return "", ""
+
+
+def why_too_old(path: str, text: str, oldest: Mapping[str, str]) -> str:
+    """Return why this manifest must not start, given the result of oldest_versions; or ""."""
+    return why_image_too_old(*image_in(path, text), oldest)
+
+
+def why_backup_too_old(machine: Machine, node: Node, cluster: Cluster) -> str:
+    """Return why the manifests that a backup has of this node must not start, or ""."""
+    oldest = oldest_versions(node, cluster)
+    reasons = (why_too_old(entry.path, entry.text, oldest) for entry in machine.entries if entry.form == "manifest")
+    return next(filter(None, reasons), "")
+
+
+def why_image_too_old(component: str, image: str, oldest: Mapping[str, str]) -> str:
+    """Return why the component must not start with this image, given the result of oldest_versions; or ""."""
+    if not is_older_than_data(image, oldest.get(component, "")):
+        return ""
+    return f"{image} is older than {component} {oldest[component]}, which has written the data"
+
+
+def _oldest_apiserver(node: Node, cluster: Cluster) -> Version:
+    """Return the version that the node's API server had reached; if nothing on the node tells, that of all others.
+
+    While an upgrade goes from node to node, an API server may be one minor version behind the others. Its present
+    manifest proves nothing, because its image may be mistyped. But kubeadm upgrades the controllers after it.
+    """
+    controllers = [version for name, version in versions(node).items() if name != _API]
+    own = max([_last_ready(node, _API), numbers_of(facts_about(node).running.get(_API, "")), *controllers])
+    peers = [min(found.values()) for peer in cluster.masters if peer.name != node.name and (found := versions(peer))]
+    if not peers:
+        return own
+    major, minor = max(peers)[:2]
+    return max(own or min(peers), (major, minor - 1))
+
+
+def _last_ready(node: Node, component: str) -> Version:
+    """Return the version in the last mirror pod of the component that was ready, or () if none was read."""
+    stored = node.history.stored if node.history is not None else None
+    if stored is None or not stored.pods.get(component):
+        return ()
+    try:
+        return image_version(image_of(load_yaml(stored.pods[component][0].text), component))
+    except (KeyError, IndexError, TypeError):  # the files of etcd may have only a part of the pod
+        return ()
 
 
 def is_etcd_too_old(node: Node) -> bool:

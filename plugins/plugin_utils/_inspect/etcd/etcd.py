@@ -24,7 +24,7 @@ from .etcd_metrics import Fsyncs, read_fsyncs
 from .etcd_snapshots import Snapshot, as_noted, failed_to_restore, snapshots
 from .etcd_unseen import OtherData, Unseen, unseen
 
-__all__ = ["EtcdFacts", "Member", "Status", "parse", "wal_of"]
+__all__ = ["EtcdFacts", "Member", "Status", "data_dir_of", "parse", "wal_of"]
 
 _OWN_LINE = re.compile(r"""^ *- *["']?--initial-cluster=""", re.MULTILINE)  # as etcd_member.sh rewrites it
 _NO_PLACE = ": no hostPath"
@@ -247,6 +247,11 @@ def parse(section: Section) -> EtcdFacts:
     facts = _with_unit_flags(facts, section) if manifest is None else _with_flags(facts)
     facts = replace(facts, blocked=blocked(section, facts.blocked.user))
     return _with_answers(_with_hold_note(_with_data(facts, section), section), section)
+
+
+def data_dir_of(manifest: str) -> str:
+    """Return the node's data directory of etcd, given the text of its manifest."""
+    return _with_flags(EtcdFacts(True, FileFact("", "ok", content=manifest))).data_dir
 
 
 def wal_of(manifest: str) -> str:

@@ -9,7 +9,17 @@ from dataclasses import dataclass, field
 from ..records import Section
 from ..text.versions import numbers_of
 
-__all__ = ["BACKUP", "KUBELET_BACKUP", "STAGED", "Directory", "UpgradeFacts", "UpgradeSigns", "parse", "parse_signs"]
+__all__ = [
+    "BACKUP",
+    "KUBELET_BACKUP",
+    "STAGED",
+    "Directory",
+    "UpgradeFacts",
+    "UpgradeSigns",
+    "parse",
+    "parse_data_version",
+    "parse_signs",
+]
 
 # How the names of kubeadm's directories begin. It has the new manifests that are not installed yet:
 STAGED = "kubeadm-upgraded-manifests"
@@ -99,7 +109,7 @@ def parse(values: Mapping[str, str], lines: Iterable[str]) -> UpgradeFacts:
         kubeadm_age=_seconds(values.get("kubeadm_age", "")),
         boot_age=_seconds(values.get("boot_age", "")),
         kubeadm_etcd=values.get("kubeadm_etcd", ""),
-        etcd_data=max(values.get("etcd_data", "").split(), key=numbers_of, default=""),
+        etcd_data=parse_data_version(values),
         directories=_directories(rows),
         finishing=tuple(row[1].removeprefix("v").removesuffix(".log") for row in rows if row[:-1] == ["finishing"]),
         installer=values.get("installer", ""),
@@ -107,6 +117,11 @@ def parse(values: Mapping[str, str], lines: Iterable[str]) -> UpgradeFacts:
         configured=values.get("configured", ""),
         addons=_with_prefix(values, "addon."),
     )
+
+
+def parse_data_version(values: Mapping[str, str]) -> str:
+    """Return the newer of the versions that data_version.sh prints, or ""."""
+    return max(values.get("etcd_data", "").split(), key=numbers_of, default="")
 
 
 def _seconds(text: str) -> int:

@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Reports the versions of the node's programs, and kubeadm's directories. With KR_ARG_ASKS_API, also the versions in
 # kubeadm-config and in the images of the add-ons. KR_ARG_DATA_DIR is etcd's, if known. Changes nothing.
-# Needs: api.sh etcd_files.sh fields.sh programs.sh
+# Needs: api.sh data_version.sh etcd_files.sh fields.sh programs.sh
 # Requires: admin_conf asks_api ca conf_dir data_dir is_master
 # shellcheck disable=SC2034 # for lib.sh
 KR_NO_JOURNAL=1 # a diagnosis writes nothing on a node
@@ -52,20 +52,6 @@ kr_saved_data_dir() {
   if [ -n "$directory" ]; then kr_etcd_places "$directory" "" | head -n 1; else echo /var/lib/etcd; fi
 }
 
-# kr_etcd_data_version FILE: print the cluster version and the storage version of a database of etcd. Their buckets are
-# so small that they are stored in the list of buckets.
-kr_etcd_data_version() {
-  kr_etcd_bolt "$1" '
-    BEGIN {
-      if (!heads()) exit
-      page = newest_root()
-      if (!read(page * size, size) || number(0, 8) != page) exit
-      for (at = 0; at < size; at++) text = text sprintf("%c", byte[at] > 45 && byte[at] < 123 ? byte[at] + 0 : 32)
-      if (match(text, /clusterVersion[0-9]+[.][0-9]+/)) printf "%s ", substr(text, RSTART + 14, RLENGTH - 14)
-      if (match(text, /storageVersion[0-9]+[.][0-9]+/)) printf "%s", substr(text, RSTART + 14, RLENGTH - 14)
-    }'
-}
-
 # kr_installer: print the name of the installer that runs kubeadm with settings of its own, if the node has its files.
 kr_installer() {
   if [ -d /usr/local/bin/kube-scripts ] && [ -e "$KR_ARG_CONF_DIR/kubeadm-config.yaml" ]; then echo KubeKey
@@ -107,8 +93,7 @@ kr_running_version kubelet
 kr_kubelet=$(kr_program_at kubelet) && kr_value kubelet "$(kr_version_of "$kr_kubelet")"
 if [ -n "$KR_ARG_IS_MASTER" ]; then
   for kr_name in etcd kube-apiserver kube-controller-manager kube-scheduler; do kr_running_version "$kr_name"; done
-  kr_database=${KR_ARG_DATA_DIR:-$(kr_saved_data_dir)}/member/snap/db
-  [ ! -f "$kr_database" ] || kr_value etcd_data "$(kr_etcd_data_version "$kr_database")"
+  [ -n "$KR_ARG_DATA_DIR" ] || kr_report_data_version "$(kr_saved_data_dir)"
   kr_upgrade_directories
   # A node that is a container has the uptime of its host, but a first process of its own.
   ! kr_newest 1 || kr_value boot_age "$((KR_NOW - KR_SINCE))"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
 
 from ..._diagnose.edits.changes import changes_of
@@ -12,9 +11,10 @@ from ..._diagnose.kubelet.kubelet_exit import needed_to_start
 from ..._diagnose.kubelet.removed_flags import is_obsolete
 from ..._diagnose.network.lost_addresses import former_addresses, lost, moves_to, unfinished_move
 from ..._diagnose.starting import exits
-from ..._diagnose.upgrade.fitting import is_etcd_too_old, is_older_than_data
+from ..._diagnose.upgrade.fitting import image_in, is_etcd_too_old, oldest_versions, why_image_too_old
 from ..._diagnose.upgrade.going_back import is_replaced
-from ..._diagnose.upgrade.progress import facts_about, upgrade_of
+from ..._diagnose.upgrade.progress import upgrade_of
+from ..._diagnose.views.static_pods import own_manifests
 from ...model import Cluster, Node, once
 from ..primitives.change_lines.hand_written import CONSENT, is_torn
 from .config_syntax import parses
@@ -25,7 +25,6 @@ __all__ = ["NODE", "reverts", "trouble_of", "units_to_revert"]
 NODE = (RUNTIME, "kubelet")
 # While these repairs are needed, the kubelet starts with no configuration, so no revert could be verified.
 _OF_ITS_OWN = frozenset(("kubelet_credential", "kubelet_checkpoint", "kubelet_cgroup"))
-_ETCD_IMAGE = re.compile(r"""image: ["']?((?:\S*/)?etcd:[^\s"']+)""")
 
 
 @once
@@ -59,13 +58,14 @@ def reverts(cluster: Cluster, host: str, component: str, *, with_worked: bool = 
         return ()  # the repairs of an upgrade know which version may start
     if component in NODE and _may_start(cluster, node, trouble):
         return ()
-    return tuple(way for way in revert_candidates(trouble) if not _starts_older_etcd(way, node))
+    return tuple(way for way in revert_candidates(trouble) if not _starts_older_version(way, node, cluster))
 
 
-def _starts_older_etcd(way: RevertCandidate, node: Node) -> bool:
-    """Return whether the revert has an image of etcd that is older than the node's data."""
-    images = (image for text in way.texts.values() for image in _ETCD_IMAGE.findall(text or ""))
-    return any(is_older_than_data(image, facts_about(node).etcd_data) for image in images)
+def _starts_older_version(way: RevertCandidate, node: Node, cluster: Cluster) -> bool:
+    """Return whether the revert gives etcd or the API server another image, which is older than the data."""
+    present, oldest = {pod.image for pod in own_manifests(node).values()}, oldest_versions(node, cluster)
+    images = (image_in(path, text or "") for path, text in way.texts.items())
+    return any(why_image_too_old(component, image, oldest) for component, image in images if image not in present)
 
 
 def _may_start(cluster: Cluster, node: Node, trouble: ConfigProblem) -> bool:

@@ -2,16 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from typing import Any
 
 from ..._diagnose.common.named import named_in
-from ..._diagnose.upgrade.fitting import is_older_than_data
 from ..._diagnose.views.node_values import swapped
 from ..._inspect.etcd.etcd import wal_of
 from ..._inspect.records import FileFact
-from ..._inspect.text.manifests import image_of, pod_of
 from ...model import Step
 from ..host.unit_restore_plan import UnitArgs
 from ..kubelet.kubelet_flags_file_plan import FlagsFileArgs, adapted
@@ -124,18 +122,17 @@ def _manifests(step: Step[ManifestsArgs]) -> PutBack:
             text, origin = agreed_manifest(texts, of), f"that of {of['peer']}"
         else:
             text, origin = recovered(work, of)
-        if "data_version" in of and is_older_than_data(image := image_of(pod_of(text), "etcd"), of["data_version"]):
-            raise Refuse(f"{image}, from {origin}, is older than the data of etcd {of['data_version']}")
         wal = wal_of(text) if of["component"] == "etcd" else ""
         # The search for later data would find the copy that kubeadm has made for its upgrade.
         return Text(text, origin, "600", of["peer"], {"wal": wal, "guessed": not of["peer"] and "image" not in of})
 
     manifests = sorted(step.args["manifests"], key=lambda of: of["component"] == "etcd")
-    files = [
-        LostFile(of["path"], (partial(find, of),), "manifest", "static_pod", {"size": of["size"]}, is_secret=True)
-        for of in manifests
-    ]
+    files = [_manifest(of["path"], partial(find, of), of["size"], step.args["oldest"]) for of in manifests]
     return PutBack(files, is_partial=True)
+
+
+def _manifest(path: str, source: Find, size: int, oldest: Mapping[str, str]) -> LostFile:
+    return LostFile(path, (source,), "manifest", "static_pod", {"size": size}, is_secret=True, oldest=oldest)
 
 
 def _directory(step: Step[DirectoryArgs]) -> PutBack:
@@ -147,7 +144,7 @@ def _directory(step: Step[DirectoryArgs]) -> PutBack:
         return Text(text, step.args["source"], "600", sh={"wal": wal, "guessed": True})
 
     def file(path: str, known: str) -> LostFile:
-        return LostFile(path, (partial(find, known),), "manifest", "static_pod", {"size": 0}, is_secret=True)
+        return _manifest(path, partial(find, known), 0, step.args["oldest"])
 
     return PutBack([file(manifest["path"], manifest["text"]) for manifest in step.args["manifests"]])
 

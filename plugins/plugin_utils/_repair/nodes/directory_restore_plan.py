@@ -9,6 +9,7 @@ from typing import TypedDict
 from ..._diagnose.edits.mirror_manifest import manifest_of
 from ..._diagnose.nodes.lost_directory import ca_key_holders, has_lost_directory
 from ..._diagnose.pki.lost_keys import TO_NEW
+from ..._diagnose.upgrade.fitting import oldest_versions, why_backup_too_old
 from ..._diagnose.views.backups import describe_backup, restore_consent, saved, saved_file
 from ..._diagnose.views.leases import kubelet_version
 from ..._diagnose.views.node_names import owns_address
@@ -35,6 +36,8 @@ class _Manifest(TypedDict):
 class DirectoryArgs(TypedDict):
     manifests: list[_Manifest]
     source: str
+    # The result of oldest_versions.
+    oldest: dict[str, str]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[DirectoryArgs]:
@@ -56,7 +59,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     there = {pod.path for pod in kubelet.pods}
     # etcd comes first, because its data may be refused. The finding stays until kube-apiserver has its manifest.
     paths = sorted(texts.keys() - there, key=lambda path: ("/kube-apiserver." in path, "/etcd." not in path, path))
-    args: DirectoryArgs = {"manifests": [{"path": path, "text": texts[path]} for path in paths], "source": source}
+    manifests = [_Manifest(path=path, text=texts[path]) for path in paths]
+    args = DirectoryArgs(manifests=manifests, source=source, oldest=oldest_versions(node, cluster))
     return Planned(f"restore the manifests of {node.name} from {source}", args, _GENERATED)
 
 
@@ -65,7 +69,8 @@ def _archived(node: Node, cluster: Cluster) -> list[str]:
     machine = saved(node, cluster)
     if machine is None or not owns_address(node, *(each[1] for each in machine.addresses)):
         return []
-    if not machine.has_kubelet(kubelet_version(node, cluster)):
+    # The kubelet is upgraded last, so its version alone does not tell.
+    if not machine.has_kubelet(kubelet_version(node, cluster)) or why_backup_too_old(machine, node, cluster):
         return []
     real, entries = machine.resolved(machine.manifests_dir), (posixpath.split(each.path) for each in machine.entries)
     # The kubelet follows links, and ignores names that begin with a dot.
@@ -127,6 +132,9 @@ StepKind[DirectoryArgs](
 
 They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are
 read from the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
+
+A backup from before an upgrade is not used. Refused if etcd or the API server would get an older minor version than the
+one that has written the data.
 
 Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from another
 node, a copy or the backup, or are made anew with the consent C(pki.new_keys).

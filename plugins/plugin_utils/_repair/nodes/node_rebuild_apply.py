@@ -27,6 +27,7 @@ from ..._inspect.text.manifests import ManifestUnreadable, image_of, pod_of
 from ..._inspect.text.paths import is_inside
 from ..._transport.answer import Answer
 from ...model import Cluster, Node, Step
+from ..guards.data_version import need_fitting_version
 from ..primitives.put_file.put_args import PUT
 from ..step_report import StepResult
 from ..transfer.archived import stage, unpacked, workplace
@@ -57,6 +58,10 @@ def apply(work: Work, step: Step[RebuildArgs]) -> Iterator[StepResult]:
         PUT, {**step.args, "programs": programs, "owners": sorted({each.owner for each, __ in files})}, 120
     )
     yield work.outcome(answer, step.title)
+    for entry, data in files:
+        if entry.form == "manifest":
+            text = data.decode(errors="replace")
+            need_fitting_version(work, entry.path, text, step.args["source"], step.args["oldest"])
     if "masters" not in machine.roles:
         files = without_privileged_keys(files, machine, ("etcd-ca",) if is_saved else ())
     if not is_saved:

@@ -11,6 +11,7 @@ from ..._diagnose.network.lost_addresses import MOVE_ALL, moves_to
 from ..._diagnose.nodes.backup_lacks import lacks_of
 from ..._diagnose.nodes.machines import unfit
 from ..._diagnose.pki.identity import CAS, ca_of, dispute
+from ..._diagnose.upgrade.fitting import oldest_versions, why_backup_too_old
 from ..._diagnose.views.backups import describe_backup, restore_consent, saved
 from ..._diagnose.views.etcd_membership import reference
 from ..._diagnose.views.leases import heartbeats, kubelet_version
@@ -53,6 +54,8 @@ class _Signer(TypedDict):
 class RebuildArgs(TypedDict):
     source: str
     keeps_etcd: bool
+    # The result of oldest_versions.
+    oldest: dict[str, str]
     # The rest is only set if the source is a peer.
     node_name: NotRequired[str]
     members: NotRequired[dict[str, str]]
@@ -68,6 +71,10 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
     A working peer is newer than any backup. A broken one may have a fault that the backup lacks.
     """
     peer, machine = _peer(node, cluster), saved(node, cluster)
+    if machine is not None and (why := why_backup_too_old(machine, node, cluster)):
+        if peer is None or not _is_alike(peer, node, cluster):
+            raise Refuse(f"{describe_backup(cluster)} is from before an upgrade: {why}. Use a later backup")
+        machine = None
     # Its etcd may have survived, as a unit with its settings elsewhere.
     keeps_etcd = node.etcd is not None and node.etcd.parses and node.etcd.data_there
     sh = {"do": "check", "stopped": ["kube-apiserver", *([] if keeps_etcd else ["etcd"])]}
@@ -75,7 +82,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         sh |= _backup_args(machine)
         if MOVE_ALL in cluster.allow or moves_to(node, cluster):  # address_move follows
             sh["addresses"] = []
-        args: RebuildArgs = {"source": BACKUP, "keeps_etcd": keeps_etcd}
+        args: RebuildArgs = {"source": BACKUP, "keeps_etcd": keeps_etcd, "oldest": oldest_versions(node, cluster)}
         title = f"rebuild {node.name} from {describe_backup(cluster)}"
         return Planned(title, args, _consent(node, cluster, is_saved=True), sh=sh)
     if peer is None:
@@ -136,6 +143,7 @@ def _peer_args(node: Node, peer: Node, cluster: Cluster, keeps_etcd: bool) -> Re
     args: RebuildArgs = {
         "source": peer.name,
         "keeps_etcd": keeps_etcd,
+        "oldest": oldest_versions(node, cluster),
         "node_name": name,
         "members": {url: each.name for each in members for url in each.peer_urls},
         "signers": _signers(cluster),
@@ -255,10 +263,10 @@ is issued again, with a new key. A worker gets no key of a CA or of an administr
 gets its own files from the backup, and must have the same host name as then, and the same address unless the run has
 the consent to move it.
 
-Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver
-still runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired
-certificates, start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and
-taints.
+Refused before anything is written if a program is missing or of another minor version, if etcd or kube-apiserver still
+runs there, or if one of these two would be older than the data. Its etcd member and the API server beside it are kept
+from starting. Later phases renew expired certificates, start the kubelet, and replace the member or restore etcd. The
+Node object stays, with its labels and taints.
 
 Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
 """,

@@ -194,7 +194,7 @@ def test_all_peers_must_agree(more: str, sidecar: str) -> None:
     pieces = {host: f"@value piece {base64.b64encode(text.encode()).decode()}\n@done\n" for host, text in texts.items()}
     work = Work(lambda script, args, host: pieces[host] if script == "file_copy" else "", "m2")
     others = [{"peer": "m3", "source": OF["source"], "peer_address": "10.77.1.13"}]
-    parts = apply(work, planned("manifest_restore", {"manifests": [{**OF, "others": others}]}, "m2"))
+    parts = apply(work, planned("manifest_restore", {"manifests": [{**OF, "others": others}], "oldest": {}}, "m2"))
     with (
         pytest.raises(StepRefused, match="differs between m1, m3 in --quota-backend-bytes: ") if more else nullcontext()
     ):
@@ -220,9 +220,9 @@ def test_etcd_comes_last() -> None:
 
     work = Work(answers, "m2")
     scheduler = {**OF, "path": f"{PLACE}/kube-scheduler.yaml", "members": [], "component": "kube-scheduler"}
-    parts = list(apply(work, planned("manifest_restore", {"manifests": [OF, scheduler]}, "m2")))
+    parts = list(apply(work, planned("manifest_restore", {"manifests": [OF, scheduler], "oldest": {}}, "m2")))
     assert [part.failed for part in parts] == ["", ""]
-    assert work.asked == [("file_copy", "m1")] * 2 + [("file_put", "m2")] * 2
+    assert work.asked == [("file_copy", "m1")] * 2 + [("data_version", "m2")] + [("file_put", "m2")] * 2
     assert written == [scheduler["path"], OF["path"]]
 
 

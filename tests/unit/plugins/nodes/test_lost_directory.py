@@ -8,6 +8,7 @@ from dataclasses import replace
 import pytest
 from builders import backups
 from builders.captured import FIXTURES, answers, captured, changed
+from builders.kubeadm_files import written
 from builders.wire import observe
 from builders.work import Work
 
@@ -78,14 +79,20 @@ def restore(tmp_path, monkeypatch):
             addresses=addresses or observe(name, groups, text, LAYERS, at, at).kubelet.addresses,
             programs={"/usr/bin/kubelet": version},
             manifests_dir=FOLDER,
-            entries=(*links, *(backups.entry(*each) for each in sorted(files.items()))),
+            entries=(
+                *links,
+                *(
+                    backups.entry(path, data, form="manifest", text=data.decode(errors="replace"))
+                    for path, data in sorted(files.items())
+                ),
+            ),
         )
         monkeypatch.setitem(backups.CONTENTS, name, files)
         index, key = replace(backups.INDEX, machines=(machine,)), backups.Key(tmp_path / "key")
         place, writes = str(tmp_path / "backups"), []
         backup = Backup(place, backups.stored(located(place, "")[0], key, index), index, key=key.path)
         (step,) = (s for s in deleted("kubelet.manifest_generated", backup=backup).steps if s.phase == "rebuild")
-        work = Work(lambda script, args, host: writes.append(args))
+        work = Work(lambda script, args, host: writes.append(args) if script == "file_put" else "")
         work.store.backup = lambda: backup
         assert not any(part.failed for part in apply(work, step))
         return writes
@@ -123,6 +130,12 @@ def test_links_of_the_backup_are_followed(restore, link):
 @pytest.mark.parametrize("before", [{"version": "1.31.1"}, {"addresses": (("eth0", "192.0.2.9"),)}])
 def test_a_backup_from_before_an_upgrade_or_a_move_is_not_used(restore, before):
     assert {each["origin"] for each in restore(SAVED, **before)} == {"the mirror pods in the data of etcd"}
+
+
+@pytest.mark.parametrize("component", ["etcd", "kube-apiserver"])
+def test_nor_is_it_used_while_the_kubelet_still_awaits_its_upgrade(restore, component):
+    files = {**SAVED, f"{FOLDER}/{component}.yaml": written(20, component).encode()}
+    assert {write["origin"] for write in restore(files)} == {"the mirror pods in the data of etcd"}
 
 
 def test_a_backup_that_starts_a_new_cluster_is_refused(restore):

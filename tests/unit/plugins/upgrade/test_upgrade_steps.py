@@ -21,7 +21,6 @@ from builders.work import Work, planned
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.etcd.etcd_gateway import coded
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.text.manifests import CONTROL_PLANE
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrade.upgrade import parse
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.lost_files import put_back_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.upgrade import upgrade_finish_apply
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
 
@@ -251,19 +250,3 @@ def test_kubeadm_only_goes_on_with_a_control_plane_that_works(monkeypatch, chang
     monkeypatch.setattr(upgrade_finish_apply, "_SETTLING", 0)
     with pytest.raises(StepRefused, match=words):
         applied(change(upgraded(before(), "m1", 1)), {})
-
-
-@pytest.mark.parametrize(("image", "is_written"), [("r/etcd:3.6.5-0", True), ("r/etcd:3.5.21-0", False)])
-def test_no_source_starts_an_older_etcd_on_newer_data(image, is_written):
-    def node(script, args, host):
-        return f"@value piece {coded(written(33, 'etcd'))}\n@done\n" if script == "file_copy" else ""
-
-    manifest = {"component": "etcd", "path": "/m/etcd.yaml", "size": 0, "peer": "", "source": "/saved", "etcd": {}}
-    step = planned("manifest_restore", {"manifests": [{**manifest, "image": image, "data_version": "3.6"}]})
-    work = Work(node)
-    if is_written:
-        list(put_back_apply.apply(work, step))
-    else:
-        with pytest.raises(StepRefused, match="is older than the data"):
-            list(put_back_apply.apply(work, step))
-    assert (("file_put", "m1") in work.asked) is is_written

@@ -15,8 +15,6 @@ class LostManifest(TypedDict, total=False):
     size: int
     address: str
     name: str
-    # Of etcd: the version of its data, if that was read.
-    data_version: str
     # After an upgrade that has stopped: the image that the node's own file `source` gets.
     image: str
     # From a peer. members has NAME=URL of all etcd members.

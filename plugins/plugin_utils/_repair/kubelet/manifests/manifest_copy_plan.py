@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any, NotRequired, TypedDict
 
+from ...._diagnose.upgrade.fitting import oldest_versions, why_image_too_old
 from ...._diagnose.views.static_pods import Shadow, running, shadows
 from ...._diagnose.views.working_apiservers import is_serving
 from ...._inspect.kubelet.kubelet import KubeletFacts
@@ -34,7 +35,11 @@ class ShadowArgs(Conditions):
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ShadowArgs]:
-    found = shadows(node)
+    found, oldest = shadows(node), oldest_versions(node, cluster)
+    for shadow in found:
+        own = shadow.manifest
+        if own.image != shadow.copies[-1].image and (why := why_image_too_old(shadow.component, own.image, oldest)):
+            raise Refuse(f"in {own.path}, {why}: move the wrong file away yourself")
     pods = [
         with_sh(
             _ShadowedPod(component=each.component, manifest=each.manifest.path, copies=[c.path for c in each.copies]),

@@ -10,7 +10,7 @@ from urllib.parse import urlsplit
 from ...._diagnose.common.enumerations import briefly
 from ...._diagnose.controllers.controllers import lost_manifests
 from ...._diagnose.edits.mirror_manifest import manifest_of
-from ...._diagnose.upgrade.fitting import fitting_manifest, is_etcd_too_old
+from ...._diagnose.upgrade.fitting import fitting_manifest, is_etcd_too_old, oldest_versions, why_backup_too_old
 from ...._diagnose.upgrade.progress import facts_about
 from ...._diagnose.views import etcd_membership
 from ...._diagnose.views.backups import describe_backup, restore_consent, saved, saved_file
@@ -38,6 +38,8 @@ _GENERATED = "kubelet.manifest_generated"  # a consent, too
 
 class ManifestsArgs(TypedDict):
     manifests: list[LostManifest]
+    # The result of oldest_versions.
+    oldest: dict[str, str]
 
 
 def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planned[ManifestsArgs]:
@@ -86,7 +88,7 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         if len(cluster.masters) > 1
         else "from a backup or saved copy, or with kubeadm"
     )
-    return Planned(f"recreate {names} {how}", {"manifests": manifests}, consent)
+    return Planned(f"recreate {names} {how}", _args(node, cluster, manifests), consent)
 
 
 def _of_upgrade(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]]) -> Planned[ManifestsArgs] | None:
@@ -103,14 +105,15 @@ def _of_upgrade(node: Node, cluster: Cluster, lost: dict[str, tuple[str, bool]])
             raise Refuse(f"this node's kubeadm installs no etcd for data of {data}: set the image in {path} yourself")
     images = briefly([of["image"].rpartition("/")[2] for of in manifests])
     title = f"restore the manifests that the upgrade has left unusable, with {images}"
-    return Planned(title, {"manifests": manifests}) if manifests else None
+    return Planned(title, _args(node, cluster, manifests)) if manifests else None
 
 
 def _place(node: Node, component: str, path: str) -> LostManifest:
-    place: LostManifest = {"component": component, "path": path, "size": _size(node, path)}
-    if component == "etcd" and facts_about(node).etcd_data:
-        place["data_version"] = facts_about(node).etcd_data
-    return place
+    return {"component": component, "path": path, "size": _size(node, path)}
+
+
+def _args(node: Node, cluster: Cluster, manifests: list[LostManifest]) -> ManifestsArgs:
+    return {"manifests": manifests, "oldest": oldest_versions(node, cluster)}
 
 
 def _saved(
@@ -129,6 +132,8 @@ def _saved(
     is_same = machine.has_kubelet(version) and all(pod.image in texts for pod in own_manifests(node).values())
     if all(has_peer) or not is_same or not all(saved_file(node, cluster, path) for path, __ in lost.values()):
         return None
+    if why_backup_too_old(machine, node, cluster):
+        return None
     names = briefly([path.rpartition("/")[2] for path, __ in lost.values()])
     if _GENERATED not in cluster.allow:
         reason = f"{names} can only come from {describe_backup(cluster)}, without later changes"
@@ -138,7 +143,7 @@ def _saved(
         {**_place(node, component, path), "peer": "", "archived": True, "etcd": etcd}
         for component, (path, __) in lost.items()
     ]
-    return Planned(f"restore {names} from {describe_backup(cluster)}", {"manifests": manifests}, _GENERATED)
+    return Planned(f"restore {names} from {describe_backup(cluster)}", _args(node, cluster, manifests), _GENERATED)
 
 
 def _sources(node: Node, cluster: Cluster, component: str) -> list[tuple[Node, FileFact]]:
@@ -345,8 +350,8 @@ C(kubelet.manifest_generated). If kubeadm cannot generate a manifest, or one tha
 the last mirror pod that was ready. Refused if Secrets are encrypted and no such manifest would decrypt them.
 
 A manifest that a stopped upgrade has lost comes from kubeadm's backup of it, without a consent. It keeps the old image
-if kubeadm had not installed the new manifest, and gets the new image otherwise. No source gives etcd an image that is
-older than its data.
+if kubeadm had not installed the new manifest, and gets the new image otherwise. No source gives etcd or the API server
+an older minor version than the one that has written the data.
 
 Any other manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So this
 needs the consent C(kubelet.manifest_missing).

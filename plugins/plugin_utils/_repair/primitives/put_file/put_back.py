@@ -12,6 +12,7 @@ from typing import Literal
 
 from ...._inspect.backup import BACKUP
 from ....model import Step
+from ...guards.data_version import need_fitting_version
 from ...registry import Refuse
 from ...step_report import StepResult
 from ...work import StepRefused, Work
@@ -52,6 +53,8 @@ class LostFile:
     sh: Mapping[str, object] = field(default_factory=dict)
     # The file is encrypted on its way between the nodes, and is no more readable than its source.
     is_secret: bool = False
+    # For a static pod: the result of oldest_versions.
+    oldest: Mapping[str, str] = field(default_factory=dict)
 
 
 Content = Text | Source
@@ -121,9 +124,11 @@ def _first(work: Work, file: LostFile) -> Content:
 
 
 def _content(work: Work, file: LostFile, coming: Collection[str]) -> Content:
-    """Return the content of the file. Refuse if this node lacks what that content names."""
+    """Return the content of the file. Refuse if this node lacks what that content names, or if its data is newer."""
     content = _first(work, file)
     if isinstance(content, Text):
+        if file.reader == "static_pod":
+            need_fitting_version(work, file.path, content.text, content.origin, file.oldest)
         if content.peer:
             need_named(work, file.path, content.text, content.peer, coming)
     elif content.host != BACKUP and not content.is_program:
