@@ -52,7 +52,7 @@ _FORMER_FLAGS = (
 )
 # These only count at the first start of an etcd member, or must never outlast one start.
 _OF_ONE_START = re.compile("name|initial-cluster(-state|-token)?|initial-advertise-peer-urls|force-new-cluster")
-_OF_ETCD_MEMBER = ("data-dir", "wal-dir", "listen-peer-urls")
+_OF_ETCD_MEMBER = ("data-dir", "wal-dir", "listen-peer-urls", "config-file")
 # kubeadm mounts those that the node has, and has narrowed /etc/pki.
 _CA_DIRECTORIES = re.compile(r"/etc/(ssl/certs|pki(/ca-trust|/tls/certs)?)|/(etc|usr(/local)?/share)/ca-certificates")
 _PROBES = ("startupProbe", "livenessProbe", "readinessProbe")
@@ -198,8 +198,11 @@ def _differences(old_pod: _Mapping, new_pod: _Mapping, component: str) -> Iterat
     yield from _of_mounts(old_pod, new_pod, component)
     present = _by_name(new.get("env"))
     for name, variable in _by_name(old.get("env")).items():
-        if present.get(name) != variable:
-            yield Edit("variable", (name,), variable)
+        # etcd also takes each flag from a variable.
+        is_of_etcd = component == "etcd" and name.startswith("ETCD_")
+        flag = name.removeprefix("ETCD_").lower().replace("_", "-") if is_of_etcd else ""
+        if present.get(name) != variable and not _OF_ONE_START.fullmatch(flag):
+            yield Edit("variable", (name,), variable, flag in _OF_ETCD_MEMBER)
     for probe in _PROBES:
         yield from _of_probe(probe, old, new)
     for key, value in old.items():

@@ -338,6 +338,8 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
         return (
             "it has moved etcd data or kept a member from starting: run the repair again, which checks that data first"
         )
+    if why := next((text.removeprefix("lasting ") for text in texts if text.startswith("lasting ")), ""):
+        return why
     if name := next((text.removeprefix("unusable ") for text in texts if text.startswith("unusable ")), ""):
         return f"the earlier certificate {name} was missing, damaged or not accepted"
     if name := next((text.removeprefix("unrecorded ") for text in texts if text.startswith("unrecorded ")), ""):
@@ -345,6 +347,11 @@ def _obstacle(texts: Collection[str], paths: Iterable[str], files: Mapping[str, 
     ended = [m[1] for text in texts if (m := _ENDED.fullmatch(text))]
     if ended and not any(text.startswith(("leftover ", "kernel ", "stop-holder ")) for text in texts):
         return f"it has ended {' and '.join(ended)}, and an ended process cannot be brought back"
+    return _obstacle_in_files(texts, paths, files)
+
+
+def _obstacle_in_files(texts: Collection[str], paths: Iterable[str], files: Mapping[str, FileChange]) -> str:
+    """Return why one of these files cannot get its earlier content, or ""."""
     for path in paths:
         file = files.get(path)
         if file is None:

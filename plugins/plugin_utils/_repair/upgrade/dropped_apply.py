@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from ..._diagnose.upgrade.dropped_edits import KUBELET, edits_between, text_with
+from ..._diagnose.upgrade.hand_edits import Edit
 from ...model import Cluster, Finding, Step
 from ..guards.etcd_quorum import await_member, keeps_quorum
-from ..primitives.change_lines.change_files import as_inspected, change_files
+from ..primitives.change_lines.change_files import Lasting, as_inspected, change_files
 from ..primitives.change_lines.line_changes import hunks
 from ..step_report import StepResult
 from ..trial_goal import Goal
@@ -16,6 +17,7 @@ from .dropped_plan import EditsArgs, FileEdits
 
 __all__ = ["apply"]
 
+_ENCRYPTION = "--encryption-provider-config"
 _SECONDS = 120  # for the kubelet to replace a static pod, and for a node to become Ready
 # The findings that an edit can cause although its component stays up.
 _HARMS = {
@@ -32,10 +34,10 @@ _HARMS_OF_CONTROLLERS = ("controllers.down", "controllers.unauthorized")
 def apply(work: Work, step: Step[EditsArgs]) -> Iterator[StepResult]:
     """Change one file after the other, and stop at the first change that is taken back."""
     for change in step.args["changes"]:
-        real = _with_secrets(work, change)
+        real, lasting = _with_secrets(work, change)
         quorum = change["quorum"]
         is_awaited = quorum is not None and keeps_quorum(work, quorum)
-        part = change_files(work, step, real, _does_no_harm(work, change["node"]["component"]))
+        part = change_files(work, step, real, _does_no_harm(work, change["node"]["component"]), lasting=lasting)
         yield part
         if quorum is not None and is_awaited:
             await_member(work, quorum)
@@ -44,8 +46,8 @@ def apply(work: Work, step: Step[EditsArgs]) -> Iterator[StepResult]:
         yield StepResult.leaving(*change["to_do"])
 
 
-def _with_secrets(work: Work, change: FileEdits) -> FileEdits:
-    """Return the change with the lines that the real texts give. Its diff stays that without secrets."""
+def _with_secrets(work: Work, change: FileEdits) -> tuple[FileEdits, Lasting | None]:
+    """Return the change with the lines that the real texts give, and its lasting part. Its diff has no secrets."""
     path = change["path"]
     old = as_inspected(work, change["source"], change["source_sha256"])
     new = as_inspected(work, path, change["sums"][path])
@@ -58,7 +60,16 @@ def _with_secrets(work: Work, change: FileEdits) -> FileEdits:
             "secret", f"the edits in {change['source']} cannot be told from its secrets: copy them by hand"
         )
     lines = [list(hunk) for hunk in hunks(new, text_with(path, new, edits))]
-    return {**change, "ways": [{**change["ways"][0], "hunks": {path: lines}}]}
+    return {**change, "ways": [{**change["ways"][0], "hunks": {path: lines}}]}, _lasting(path, new, edits)
+
+
+def _lasting(path: str, text: str, edits: Sequence[Edit]) -> Lasting | None:
+    """Return the manifest with the flag for encryption, and with what may hold its file or serve as its KMS plugin."""
+    if all(edit.name != _ENCRYPTION for edit in edits):
+        return None
+    needed = [edit for edit in edits if edit.name == _ENCRYPTION or edit.kind in ("mount", "sidecar")]
+    why = f"{_ENCRYPTION} must stay, with its mounts, because the API server may have encrypted Secrets with it"
+    return Lasting({path: text_with(path, text, needed)}, why)
 
 
 def _does_no_harm(work: Work, component: str) -> Criterion:

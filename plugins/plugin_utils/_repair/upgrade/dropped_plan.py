@@ -213,6 +213,8 @@ manifest, and are added to the new one. Needs the consent C(upgrade.put_back), w
 
 An edit is left out if the new program rejects it, if it names a file that the node lacks, or if it says where etcd has
 its data. Components restart one at a time, and one node at a time. If one does not stay up, its manifest is restored.
+But C(--encryption-provider-config) and the mounts stay once the API server has listened with them, and no rollback
+removes them: the Secrets that it has written could not be read.
 
 The result says how to make the edits outlast the next upgrade.
 """,

@@ -10,6 +10,8 @@ import shlex
 import pytest
 from builders.small_steps import Machine
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.run_undo import undo_in
+
 SCRIPTS = "change_files.sh"
 # Time passes with each look at the clock.
 PRETEND = """
@@ -70,6 +72,30 @@ def test_if_none_does_the_file_is_as_it_was(machine, way):
 def test_a_component_that_keeps_restarting_is_not_up(machine):
     assert run(machine, "good\n", process='echo "$KR_TICK"').failure
     assert state(machine) == ("bad\n", 0o640)
+
+
+LASTING = {"lasting": "it has encrypted", "least": f"={base64.b64encode(b'keys').decode()}", "port_1": "1"}
+
+
+@pytest.mark.parametrize(
+    ("process", "listens", "text"),
+    [
+        pytest.param('echo "${KR_TICK:-0}"', "true", "keys", id="it listens and exits"),
+        pytest.param('echo "${KR_TICK:-0}"', '[ "$KR_TICK" -lt 12 ]', "keys", id="it has listened once"),
+        pytest.param('[ "${KR_TICK:-0}" -lt 9 ] || kill -TERM $$; echo "${KR_TICK:-0}"', "true", "keys", id="ended"),
+        pytest.param('echo "${KR_TICK:-0}"', "false", "bad\n", id="it never listens"),
+        pytest.param("echo 7", "kr_runtime_answers() { false; }", "bad\n", id="only the old process listens"),
+    ],
+)
+def test_the_lasting_part_stays_once_a_new_process_has_listened(machine, process, listens, text):
+    assert not run(machine, "good\n", process=process, before=f"kr_listens() {{ {listens}; }}", **LASTING).done
+    assert state(machine) == (text, 0o640)
+
+
+def test_no_undo_takes_a_lasting_change_back(machine):
+    assert run(machine, "good\n", before="kr_listens() { :; }; KR_STEP=manifest_edits@m1", **LASTING).done
+    undo = undo_in(machine.run("run_undo.sh", do="tell", id="run1").values, ["all"])
+    assert (undo.back, undo.kept) == ((), (("manifest_edits", "it has encrypted"),))
 
 
 def test_a_step_that_is_ended_restores_the_file(machine):

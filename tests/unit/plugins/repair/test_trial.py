@@ -238,7 +238,9 @@ def test_no_repair_of_members_data_or_keys_is_on_trial():
     assert recreating == {"unit_restore", "runtime_config", "kubelet_config", "kubelet_flags_file"}
     assert on_trial == {*MODULES, *tested_elsewhere, *general_remedies, *ROWS, "trial_close"}
     for kind in (*(on_trial - ROWS.keys()), *recreating, *FURTHER_CORRECTION_KINDS):
-        # Like config_revert, it may change etcd's manifest. test_dropped_edits.py shows that it never moves the data.
+        # manifest_edits has the phase etcd because it restarts that component first. Nothing that it takes back decides
+        # about members, data or keys: test_dropped_edits.py shows that the edits which name a member or its data are
+        # never made, and that the flag for encryption is not on trial.
         if kind != "manifest_edits":
             assert not registry.KINDS[kind].phase.startswith(("etcd", "pki", "apiserver_encryption", "rebuild")), kind
         assert not {"etcd", "pki", "encryption", "certificates", "nodes"} & {*modules[kind].split(".")}

@@ -39,8 +39,9 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrad
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.upgrade.upgrade import UpgradeSigns
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.registry import with_repairs
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.trial_goal import Goal
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.upgrade import dropped_apply
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import StepRefused
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.work import Criterion, StepRefused
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._sh.files import read_script
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._transport.answer import Answer
 
@@ -199,6 +200,21 @@ def test_the_place_of_etcds_data_is_named_and_never_changed():
     assert step.args["changes"][0]["quorum"]["needed"] == 2
 
 
+@pytest.mark.parametrize(
+    ("flags", "variable"),
+    [
+        (["--wal-dir=/var/lib/etcd/log"], "GOGC"),
+        (["--config-file=/var/lib/etcd/settings"], "GOGC"),
+        (["--force-new-cluster", "--listen-peer-urls=https://192.0.2.1:1"], "GOGC"),
+        ([], "ETCD_WAL_DIR"),
+        ([], "ETCD_FORCE_NEW_CLUSTER"),
+    ],
+)
+def test_no_edit_that_decides_about_the_member_is_put_on_trial(flags, variable):
+    old = edited(written(33, "etcd"), *flags, env=[{"name": name, "value": "1"} for name in {"GOGC", variable}])
+    assert put_back(upgraded(file("etcd", written(34, "etcd"), old))) == ["the variable GOGC"]
+
+
 def without_encryption(*providers):
     cluster = HEALTHY
     for master in HEALTHY.masters:
@@ -224,6 +240,32 @@ def test_a_dropped_edit_is_the_root_cause_of_what_it_breaks_and_either_consent_r
 def test_encryption_stays_out_if_it_would_hide_the_secrets_that_were_written_since():
     steps = [step for step in planned(without_encryption(), CONSENT) if step.kind == "manifest_edits"]
     assert steps[0].args["changes"][0]["edits"] == ["the mount /etc/enc"]
+
+
+@pytest.mark.parametrize("answer", ["@value way 1\n@done\n", "@value least yes\n@failed it exits\n", "\n"])
+def test_a_trial_that_fails_takes_back_all_but_the_encryption(monkeypatch, answer):
+    """The API server does harm, does not stay up, or the answer is lost."""
+    old = edited(ENCRYPTED, "--v=2")
+    cluster = upgraded(replaced := file(API, NEW, old), cluster=without_encryption(Provider("identity")))
+    (step,), texts = planned(cluster, CONSENT), {replaced.path: NEW, replaced.copies[0].path: old}
+    answers = iter([answer, "@value way 1\n@done\n"])
+
+    def node(script, args, host):
+        if script == "file_copy":
+            return f"@value piece {base64.b64encode(texts[args['path']].encode()).decode()}\n@done\n"
+        if script != "change_files":
+            return ""
+        said = next(answers)
+        texts[replaced.path] = base64.b64decode(args["least" if "least" in said else "contents_1"][0][1:]).decode()
+        return said
+
+    monkeypatch.setattr(
+        dropped_apply, "_does_no_harm", lambda *about: Criterion(lambda: "harm", seconds=0, goal=Goal())
+    )
+    (result,) = dropped_apply.apply(Work(node), step)
+    has = [words in texts[replaced.path] for words in ("--encryption-provider-config", "mountPath: /etc/enc", "--v=2")]
+    assert (has, result.changed) == ([True, True, False], True)
+    assert "--encryption-provider-config must stay" in result.failed
 
 
 def lasting(cluster):

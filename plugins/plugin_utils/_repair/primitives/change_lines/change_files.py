@@ -19,19 +19,35 @@ from ..put_file.node_files import read_bytes
 from .component_change import ComponentRevert, RevertWay
 from .line_changes import NotApplicable, applied
 
-__all__ = ["as_inspected", "change_files"]
+__all__ = ["Lasting", "as_inspected", "change_files"]
 
 _SCRIPTS = "change_files.sh"
 # Path -> text, or None if there is no such file.
 _Texts = Mapping[str, str | None]
 
 
+@dataclass(frozen=True)
+class Lasting:
+    """The part of a change that is not on trial: it stays once the component has listened on its port with it."""
+
+    # The files with only that part. They may have secrets.
+    texts: _Texts = field(repr=False)
+    # A clause that names the part, and says why it stays.
+    why: str
+
+
 def change_files(
-    work: Work, step: Step, of: ComponentRevert, criterion: Criterion, then: Sequence[Act] = ()
+    work: Work,
+    step: Step,
+    of: ComponentRevert,
+    criterion: Criterion,
+    then: Sequence[Act] = (),
+    lasting: Lasting | None = None,
 ) -> StepResult:
     """Put one way after the other on trial, until one meets the criterion. `then` follows each change of the files."""
     texts = {path: as_inspected(work, path, checksum) for path, checksum in of["sums"].items()}
-    files, lines = _Files(work, step.title, of, texts, _possible(work, of["ways"], texts)), tuple[str, ...]()
+    files = _Files(work, step.title, of, texts, _possible(work, of["ways"], texts), lasting)
+    lines: tuple[str, ...] = ()
     while True:
         act = Act(files.change, files.restore, f"the change of {' and '.join(texts)}")
         part, was_in_vain = on_trial(work, step, [act, *then], criterion)
@@ -52,13 +68,22 @@ class _Files:
     texts: dict[str, str]
     # The ways that are left to try.
     ways: list[tuple[RevertWay, dict[str, str | None]]]
+    lasting: Lasting | None
     # The way that the files have now.
     chosen: tuple[RevertWay, _Texts] = field(init=False)
 
     def change(self) -> Iterator[StepResult]:
         """Apply the first of the ways with which the component stays up. Without one, the script restores the files."""
-        answer = self.work.pipe(_SCRIPTS, _args(self.of, self.texts, self.ways))
+        args = _args(self.of, self.texts, self.ways)
+        if self.lasting is not None:
+            args["lasting"] = self.lasting.why
+            args["least"] = [_encoded(self.lasting.texts[path]) for path in self.texts]
+        answer = self.work.pipe(_SCRIPTS, args)
         part = self.work.outcome(answer, self.title)
+        if self.lasting is not None and "least" in answer.values:
+            self.chosen = (self.ways[0][0], self.lasting.texts)
+            yield replace(part, changed=True)
+            return
         if "way" not in answer.values:
             yield replace(part, changed=False)
             return
@@ -66,23 +91,31 @@ class _Files:
         yield replace(part, changed=True, diff=tuple(self.chosen[0]["diff"]))
 
     def restore(self, is_certain: bool) -> Iterator[StepResult]:
-        """Give the files their earlier texts. If the component does not stay up with these, the change stays."""
+        """Give the files their earlier texts, with what must last. If the component does not stay up, all stays."""
         way, now = self.chosen if is_certain else (self.ways[0][0], self._present())
         if now == self.texts:
             return
-        back: RevertWay = {**way, "title": "take the change back", "port": ""}
-        answer = self.work.pipe(_SCRIPTS, _args(self.of, now, [(back, self.texts)]))
-        if "way" in answer.values:
+        earlier: _Texts = self.texts if self.lasting is None else self.lasting.texts
+        if now != earlier:
+            back: RevertWay = {**way, "title": "take the change back", "port": ""}
+            answer = self.work.pipe(_SCRIPTS, _args(self.of, now, [(back, earlier)]))
+            if "way" not in answer.values:
+                yield StepResult(failed=answer.why.removesuffix(", so its files are as they were"))
+                return
+        if self.lasting is None:
             yield StepResult(changed=True, lines=(f"{way['title']}: taken back",))
         else:
-            yield StepResult(failed=answer.why.removesuffix(", so its files are as they were"))
+            yield StepResult(changed=True, failed=f"only this is left: {self.lasting.why}")
 
     def _present(self) -> _Texts:
         """Read which of the known texts each file has now. Refuse if somebody else has written one."""
         found = {}
-        for path, own in self.texts.items():
+        versions: list[_Texts] = [self.texts, *(new for __, new in self.ways)]
+        if self.lasting is not None:
+            versions.append(self.lasting.texts)
+        for path in self.texts:
             data = read_bytes(self.work, path, "", secret=True)
-            known = [text for text in (own, *(new[path] for __, new in self.ways)) if _bytes(text or "") == data]
+            known = [texts[path] for texts in versions if _bytes(texts[path] or "") == data]
             if not known:
                 raise StepRefused("changed", f"{path} was changed by somebody else, or could not be read")
             found[path] = known[0]

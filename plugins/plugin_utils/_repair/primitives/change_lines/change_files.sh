@@ -7,9 +7,11 @@
 # KR_ARG_UNIT: empty for a static pod. KR_ARG_PROGRAM: the name of its process. KR_ARG_SOCKET: of the runtime.
 # KR_ARG_HEALTHZ: of the kubelet. KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
 # KR_ARG_POD: the UID of a static pod whose manifest stays, so that the kubelet would not restart it.
+# KR_ARG_LASTING: why a part of the change cannot be taken back once a new process has listened on its port. The files
+# then get KR_ARG_LEAST, which has only that part, instead of their earlier contents.
 # Writes only: the component's own manifest, unit and configuration, or the file at which its connection fails.
 # Needs: api.sh change_lines.sh kubelet_lib.sh runtime_lib.sh
-# Optional: component contents_ healthz paths pod port port_ program runtime sums title_ unit wal_ ways
+# Optional: component contents_ healthz lasting least paths pod port port_ program runtime sums title_ unit wal_ ways
 
 KR_STEADY=12 # seconds for which one process must work: longer than the pause before systemd or the kubelet restarts it
 
@@ -69,8 +71,17 @@ kr_give_contents() {
   return "$written"
 }
 
+# kr_mind_serving: once a new process listens, it may write what only KR_ARG_LEAST can read. Then set KR_HAS_SERVED.
+kr_mind_serving() {
+  local pid
+  [ -n "${KR_ARG_LASTING:-}" ] && [ -z "$KR_HAS_SERVED" ] || return 0
+  pid=$(kr_its_pid) && [ "$pid" != "$KR_FIRST_PID" ] && kr_listens "$KR_ARG_PORT" || return 0
+  KR_HAS_SERVED=yes KR_OWN=$KR_ARG_LEAST
+}
+
 kr_own_contents_back() {
   trap - EXIT
+  kr_mind_serving
   kr_give_contents "$KR_OWN" ||
     kr_fail "the earlier files of $KR_ARG_PROGRAM could not be restored from $KR_BACKUP"
   kr_urge_back
@@ -98,6 +109,7 @@ kr_is_attempted() { [ "$(kr_attempt)" != "$KR_LAST" ]; }
 # kr_is_decided: succeed once one process has worked for long enough (sets KR_UP), or the component keeps exiting.
 kr_is_decided() {
   if kr_is_attempted; then KR_LAST=$(kr_attempt) KR_STARTS=$((KR_STARTS + 1)); fi
+  kr_mind_serving
   kr_tick
   if KR_PID=$(kr_its_pid) && kr_does_its_work; then
     [ "$KR_PID" = "$KR_WORKING" ] || KR_WORKING=$KR_PID KR_WORKS_SINCE=$KR_TICK
@@ -142,10 +154,14 @@ kr_record() {
 kr_change_files() {
   local title way
   kr_alone control_plane 300
-  KR_OWN='' KR_RIGHTS=''
+  KR_OWN='' KR_RIGHTS='' KR_HAS_SERVED=''
   kr_each_file "$KR_ARG_SUMS" kr_remember
   for way in $(seq "$KR_ARG_WAYS"); do kr_has_data "$way"; done
   kr_each_file "" kr_back_up_one
+  if [ -n "${KR_ARG_LASTING:-}" ]; then
+    KR_FIRST_PID=$(kr_its_pid)
+    kr_journal "lasting $KR_ARG_LASTING" # before the change, for the undo of a run that is killed
+  fi
   kr_trap_signals
   trap kr_own_contents_back EXIT
   for way in $(seq "$KR_ARG_WAYS"); do
@@ -161,6 +177,10 @@ kr_change_files() {
     kr_note "$title: $KR_ARG_PROGRAM did not stay up with that"
   done
   kr_own_contents_back
+  if [ -n "$KR_HAS_SERVED" ]; then
+    kr_value least yes
+    kr_fail "$KR_ARG_PROGRAM did not stay up"
+  fi
   kr_fail "$KR_ARG_PROGRAM did not come up, so its files are as they were"
 }
 kr_change_files </dev/null
