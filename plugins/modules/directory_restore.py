@@ -11,6 +11,8 @@ version_added: 1.2.0
 description:
   - They come from the backup. Without one, those of etcd and the control plane are made of their mirror pods, which are
     read from the files of etcd on that node. Other static pods, and fields that kubeadm does not write, are then lost.
+  - A backup from before an upgrade is not used. Refused if etcd or the API server would get an older minor version than
+    the one that has written the data.
   - Nothing is stopped, and etcd keeps its data. Later phases restore what the manifests name. The keys come from
     another node, a copy or the backup, or are made anew with the consent C(pki.new_keys).
   - Needs the consent C(kubelet.manifest_generated).

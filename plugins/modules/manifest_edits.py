@@ -11,9 +11,10 @@ version_added: 2.1.0
 description:
   - Flags, mounts, variables, probes, resources and further containers are taken from kubeadm's copy of the earlier
     manifest, and are added to the new one. Needs the consent C(upgrade.put_back), which shows the lines that change.
-  - An edit is left out if the new program rejects it, if it names a file that the node lacks, or if it says where etcd
+  - "An edit is left out if the new program rejects it, if it names a file that the node lacks, or if it says where etcd
     has its data. Components restart one at a time, and one node at a time. If one does not stay up, its manifest is
-    restored.
+    restored. But C(--encryption-provider-config) and the mounts stay once the API server has listened with them, and no
+    rollback removes them: the Secrets that it has written could not be read."
   - The result says how to make the edits outlast the next upgrade.
   - C(rollback.yml) undoes this repair only if C(kuberevive_undo) names it, because the component would lose the edits
     again. The manifest of etcd is only restored while the other members have a quorum.

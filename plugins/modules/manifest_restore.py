@@ -21,8 +21,8 @@ description:
     C(kubelet.manifest_generated). If kubeadm cannot generate a manifest, or one that decrypts the Secrets, it is made
     of the last mirror pod that was ready. Refused if Secrets are encrypted and no such manifest would decrypt them."
   - A manifest that a stopped upgrade has lost comes from kubeadm's backup of it, without a consent. It keeps the old
-    image if kubeadm had not installed the new manifest, and gets the new image otherwise. No source gives etcd an image
-    that is older than its data.
+    image if kubeadm had not installed the new manifest, and gets the new image otherwise. No source gives etcd or the
+    API server an older minor version than the one that has written the data.
   - Any other manifest that is missing may have been moved away on purpose, which is how a static pod is stopped. So
     this needs the consent C(kubelet.manifest_missing).
   - "C(rollback.yml) never undoes this repair: the kubelet would stop a component of the control plane."

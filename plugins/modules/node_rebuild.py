@@ -14,10 +14,10 @@ description:
     that node is issued again, with a new key. A worker gets no key of a CA or of an administrator. Without such a node,
     the machine gets its own files from the backup, and must have the same host name as then, and the same address
     unless the run has the consent to move it."
-  - Refused before anything is written if a program is missing or of another minor version, or if etcd or kube-apiserver
-    still runs there. Its etcd member and the API server beside it are kept from starting. Later phases renew expired
-    certificates, start the kubelet, and replace the member or restore etcd. The Node object stays, with its labels and
-    taints.
+  - Refused before anything is written if a program is missing or of another minor version, if etcd or kube-apiserver
+    still runs there, or if one of these two would be older than the data. Its etcd member and the API server beside it
+    are kept from starting. Later phases renew expired certificates, start the kubelet, and replace the member or
+    restore etcd. The Node object stays, with its labels and taints.
   - Needs the consent C(node.rebuild=HOST), or C(backup.restore=TIME) for the machines of the control plane.
   - "C(rollback.yml) never undoes this repair: the node is a part of the cluster again: drain and reset it to take it
     out."
