@@ -30,6 +30,7 @@ from ..plugin_utils._repair.guards.kubelet_gate.put_off import PUT_OFF, put_off_
 from ..plugin_utils._repair.planner.plan import rank
 from ..plugin_utils._repair.step_report import Wait
 from ..plugin_utils._report.own_kubeconfig import expired_kubeconfigs
+from ..plugin_utils._report.page.page import compile_templates
 from ..plugin_utils._run import proving, rerun
 from ..plugin_utils._run.diagnosis import diagnose_and_plan
 from ..plugin_utils._run.evidence_archive import archive_path
@@ -43,6 +44,7 @@ _PHASES = "phases"  # the note of the phases that have had their turn
 _FAILURES = "failures"  # the note of the applications that were down before the first repair
 _PAUSE = 2  # seconds between two health tests
 
+compile_templates()  # the plan and the verdict are written by different workers
 preload()
 
 

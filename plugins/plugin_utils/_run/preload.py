@@ -12,6 +12,7 @@ from contextlib import suppress
 from ansible.plugins.loader import filter_loader, test_loader
 
 from .._diagnose import engine
+from .._diagnose.common import failure_rules
 from .._inspect.probe_script import assemble
 from .._inspect.rbac.rbac_defaults import known
 from .._repair import registry
@@ -24,6 +25,7 @@ __all__ = ["preload"]
 def preload() -> None:
     """Load the checks, repairs, scripts and filters. Call this when the main process imports an action plugin."""
     engine.load()
+    failure_rules.match("")  # compiles the patterns that each evaluation tries on the logs
     registry.load()
     assemble(LAYERS)
     known("")

@@ -45,7 +45,7 @@ from .expiries import Expiries, expiries
 from .overview import Overview, overview
 from .timeline import Timeline, timeline
 
-__all__ = ["Page", "as_html", "as_markdown", "page_of", "summary_of"]
+__all__ = ["Page", "as_html", "as_markdown", "compile_templates", "page_of", "summary_of"]
 
 _TEMPLATES = Path(__file__).parent / "templates"
 _MOST = 1500  # findings that are listed one by one; report.json has all of them
@@ -236,6 +236,12 @@ def as_html(page: Page) -> str:
 def as_markdown(page: Page) -> str:
     """Render the first entries of each section as Markdown, for a ticket or a chat."""
     return _environment(False).get_template("report.md.j2").render(page=page).strip() + "\n"
+
+
+def compile_templates() -> None:
+    """Compile all templates now, so that each process that is forked later can render a page without doing so."""
+    for path in _TEMPLATES.glob("*.j2"):
+        _environment(".html" in path.suffixes).get_template(path.name)
 
 
 @cache
