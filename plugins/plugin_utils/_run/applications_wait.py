@@ -10,6 +10,7 @@ from .._diagnose.applications.following import CODES
 from .._diagnose.applications.job_failures import next_run_by, outage_behind
 from .._diagnose.applications.outages import DAY, has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
+from .._diagnose.applications.start_order import logged_peer
 from .._diagnose.applications.wording import state_of, title_of
 from .._diagnose.common.failure_rules import search
 from .._diagnose.views.leases import names_of
@@ -19,7 +20,7 @@ from . import recovery_wait
 __all__ = ["ApplicationsWait"]
 
 _RECENT = 3600  # seconds after an outage in which a container in back-off gets another try
-_BRIEF = 30  # seconds for a workload that neither an outage nor a repair has to do with
+_BRIEF = 30  # seconds for a workload that neither an outage nor a repair has to do with, or that is deadlocked
 _ROUTED = 60  # seconds in which a URL follows its pods
 
 
@@ -55,6 +56,8 @@ class ApplicationsWait:
             if self._fails_by_itself(account) and name not in needed:
                 is_older = account.own_fault and account.standstill == "critical"
                 until = 0 if is_older else min(until, max(self.began, changed) + _BRIEF)
+            if _awaits_its_peer(account, cluster):
+                until = min(until, max(changed, self.began if is_recent else 0) + _BRIEF)
             due = next_try(account.pod, cluster) if account.pod else 0
             if now < until and due < min(deadline, until):
                 state = "is in back-off" if due else f"is not ready ({state_of(account, cluster)})"
@@ -88,3 +91,10 @@ class ApplicationsWait:
                 self._most_ready[name], self._progress = ready, now
         for name, account in down.items():
             self._most_ready.setdefault(name, account.workload.ready)
+
+
+def _awaits_its_peer(account: Account, cluster: Cluster) -> bool:
+    """Tell whether the pod's own log proves a deadlock, which only the operator can end. Else it may be slow."""
+    if not account.is_deadlocked or account.pod is None or cluster.applications is None:
+        return False
+    return bool(logged_peer(account.pod, account.workload, cluster.applications))

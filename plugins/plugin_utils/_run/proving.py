@@ -178,7 +178,9 @@ def _is_all_blocked(findings: tuple[Finding, ...], cluster: Cluster) -> bool:
         root = (finding, *causes_of(finding, known))[-1]
         if root.settling and finding.host not in blocked and not finding.object:
             return False
-    return not any(recovery_wait.starts_addon(node) for node in cluster.nodes if node.name not in blocked)
+    # After a repair, an add-on may still show the error of its last attempt.
+    broken = () if recovery_wait.has_repaired(cluster) else blocked
+    return not any(recovery_wait.starts_addon(node, broken) for node in cluster.nodes if node.name not in blocked)
 
 
 def _has_answers(cluster: Cluster) -> bool:

@@ -123,9 +123,10 @@ def to_watch(diagnosis: Diagnosis, cluster: Cluster, *, has_waited: bool = False
     }
 
 
-def starts_addon(node: Node) -> bool:
-    """Tell whether the pod of an add-on waits on this node."""
-    return node.kubelet is not None and any(role_of(workload_of(pod)) for pod in node.kubelet.needs.pods.waiting)
+def starts_addon(node: Node, besides: Collection[str] = ()) -> bool:
+    """Tell whether the pod of an add-on waits on this node. `besides` has add-ons, as NAMESPACE/NAME, to leave out."""
+    waiting = map(workload_of, node.kubelet.needs.pods.waiting if node.kubelet is not None else ())
+    return any(role_of(name) and name not in besides for name in waiting)
 
 
 def what_is_down(diagnosis: Diagnosis, cluster: Cluster) -> set[str]:

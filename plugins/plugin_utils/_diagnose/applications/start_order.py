@@ -7,7 +7,7 @@ import re
 from ..._inspect.applications.applications import Applications, Pod, Workload
 from .outage_blame import Failure
 
-__all__ = ["WAY_OUT", "is_deadlocked", "waiting_for_peer"]
+__all__ = ["WAY_OUT", "is_deadlocked", "logged_peer", "waiting_for_peer"]
 
 WAY_OUT = (
     "to start all pods together, delete the StatefulSet with --cascade=orphan, "
@@ -28,12 +28,18 @@ def is_deadlocked(pod: Pod, workload: Workload, failure: Failure, facts: Applica
     return not (failure.is_updated and failure.comes_with_template and min(peers_data) < failure.changed)
 
 
-def waiting_for_peer(pod: Pod, workload: Workload, facts: Applications) -> str:
-    """Say which pod is not created because of this one, or return "". Only the pod's log proves that it waits."""
-    runs, own = facts.nodes.get(pod.node), pod.name.partition("/")[2]
+def logged_peer(pod: Pod, workload: Workload, facts: Applications) -> str:
+    """Return a pod that is not created because of this one and that its log names, or ""."""
+    runs = facts.nodes.get(pod.node)
     lines = (line for each in pod.containers for line in (runs.words.get(f"{pod.uid}/{each.name}", ()) if runs else ()))
     words = {word for line in lines for word in re.findall(r"[\w-]+", line.text)}
-    if peer := next((name for name in workload.held_back if name in words), ""):
+    return next((name for name in workload.held_back if name in words), "")
+
+
+def waiting_for_peer(pod: Pod, workload: Workload, facts: Applications) -> str:
+    """Say which pod is not created because of this one, or return "". Only the pod's log proves that it waits."""
+    own = pod.name.partition("/")[2]
+    if peer := logged_peer(pod, workload, facts):
         return f"{own} waits for {peer}, which OrderedReady does not create until {own} is ready"
     if not any(map(facts.claims.get, workload.held_back_claims)):
         return ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 from builders.applications import (
@@ -22,6 +23,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.appli
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._diagnose.applications.census import census
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report import end, verdict
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._report.report_text import as_text
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.applications_wait import ApplicationsWait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.diagnosis import diagnosed
 
 WEEK = 7 * DAY
@@ -235,6 +237,16 @@ def test_a_broker_that_waits_for_the_pod_after_it_is_a_finding_without_any_outag
     assert finding.summary.endswith(": mq-0 waits for mq-1, which OrderedReady does not create until mq-0 is ready")
     assert first_line(cluster).startswith("queue/mq is down. The cluster is not healthy.")
     assert counted(cluster).not_ready[0].fault == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("log", "repaired", "later", "waits"),
+    [(ALONE["log"], 0, 0, False), (ALONE["log"], NOW, 20, True), (ALONE["log"], NOW, 40, False), ([], NOW, 40, True)],
+)
+def test_a_recovery_does_not_wait_out_a_deadlock_that_the_log_proves(log, repaired, later, waits):
+    cluster = broker(ALONE | {"log": log})
+    then = replace(cluster, now=cluster.now + timedelta(seconds=later))
+    assert bool(ApplicationsWait(NOW, 240, repaired).reason(diagnosed(cluster), then)) == waits
 
 
 def test_without_its_log_a_broker_is_not_said_to_wait():
