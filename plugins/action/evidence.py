@@ -8,6 +8,7 @@ import gzip
 import os
 import shutil
 import tarfile
+import zlib
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -96,8 +97,16 @@ class ActionModule(StepBase):
         if not answer.values:
             return {"changed": False, "msg": f"no evidence from this node: {answer.why}"}
         for name, text in answer.values.items():
-            _put(folder, f"{host}/{plain(name).replace('/', '-')}.log", gzip.decompress(base64.b64decode(text)))
+            _put(folder, f"{host}/{plain(name).replace('/', '-')}.log", _unpacked(text))
         return {"changed": False, "msg": f"collected {len(answer.values)} logs"}
+
+
+def _unpacked(text: str) -> bytes:
+    """Return a log as a node has sent it. One that was cut off must not keep the run from repairing."""
+    try:
+        return gzip.decompress(base64.b64decode(text))
+    except (ValueError, EOFError, gzip.BadGzipFile, zlib.error) as error:
+        return f"this log did not arrive whole: {error}\n".encode()
 
 
 def _put(folder: Path, name: str, content: bytes) -> None:

@@ -8,7 +8,7 @@ from typing import Any
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
-from ..plugin_utils._actions.inspection import inspect_hosts
+from ..plugin_utils._actions.inspection import inspect_hosts, inspect_outdated
 from ..plugin_utils._diagnose.common.node_gates import EXPECTED_DOWN, expected_down
 from ..plugin_utils._inspect.boot.boot import BOOT
 from ..plugin_utils._run.groups import control_plane, groups_of
@@ -29,7 +29,7 @@ class ActionModule(ActionBase):
     _supports_async = False
 
     def run(self, tmp: str | None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
-        """Inspect the host and, with `control_plane`, the control plane hosts outside this batch."""
+        """Inspect the host or all of its batch and, with `control_plane`, the control plane outside that batch."""
         check_options("node_info", self._task.args)
         result: dict[str, Any] = super().run(tmp, task_vars)
         args, variables = self._task.args, task_vars or {}
@@ -40,7 +40,12 @@ class ActionModule(ActionBase):
             RunStore.of_this_run().put_note(BOOT, True)
         others = _other_masters(host, variables) if boolean(args.get("control_plane", False)) else []
         max_age = float(args.get("max_age") or 0)
-        if host in expected_down({EXPECTED_DOWN: setting(self._templar, variables, EXPECTED_DOWN)}):
+        down = expected_down({EXPECTED_DOWN: setting(self._templar, variables, EXPECTED_DOWN)})
+        if boolean(args.get("all_hosts", False)):
+            hosts = [str(name) for name in variables.get("ansible_play_batch") or () if name not in down]
+            inspected = inspect_outdated(self, [*hosts, *others], variables, asked, max_age)
+            return {**result, "changed": False, "inspected": inspected}
+        if host in down:
             if others:
                 inspect_hosts(self, others, variables, asked, max_age)
             return {

@@ -50,7 +50,7 @@ class ActionModule(StepBase):
                 f"the saved files of run {run} are not removed while the cluster is not healthy" for run in named
             ], False
         if self._task.check_mode:
-            return [f"would remove the saved files of run {run}, if it has any here" for run in named], False
+            return [f"would remove the saved files of run {run} from each node that has any" for run in named], False
         keep = int(self._task.args.get("keep", 10)) if self._may_have_backups() else 0
         if not keep and not named:
             return [], False

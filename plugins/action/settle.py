@@ -71,7 +71,8 @@ class ActionModule(StepBase):
         except (AnsibleConnectionFailure, AnsibleError) as error:
             why = f"the connection was lost: {error}"
             result = {"changed": False, "settled": False, "waits": why, "msg": str(error)}
-        self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), result["msg"]))
+        if seconds:
+            self.store.add_wait(Wait(self.host, began, datetime.now(timezone.utc), result["msg"]))
         return {**result, "changed": backoffs.has_ended}
 
     def _wait(self, args: dict[str, Any], seconds: int, backoffs: Backoffs, *, shows_progress: bool) -> dict[str, Any]:

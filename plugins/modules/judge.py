@@ -205,6 +205,11 @@ may_change:
   type: bool
   returned: always
   version_added: 1.1.0
+is_idle:
+  description: Whether no step is made or planned, and nothing is on its way, so that the facts stay valid.
+  type: bool
+  returned: always
+  version_added: 2.1.0
 has_put_off:
   description: Whether the repair of a kubelet waits for an API server, which shows whether it would keep its pods.
   type: bool

@@ -29,6 +29,13 @@ options:
     type: bool
     default: false
     version_added: 1.0.0
+  all_hosts:
+    description:
+      - Inspect all hosts on which the task runs, with one call. Set C(run_once), too.
+      - With O(max_age), a host whose facts can be reused then costs almost no time.
+    type: bool
+    default: false
+    version_added: 2.1.0
   next_boot:
     description:
       - Also read what the next boot will use, such as units, fstab and the saved rules of a firewall.
@@ -40,7 +47,8 @@ options:
     description:
       - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are
         read again.
-      - An unreachable node is tried again, except in check mode, or if the consent C(host.gone=HOST) names it.
+      - An unreachable node is tried again after that time, and always once the run has made a step or has waited. It is
+        not tried again in check mode, or if the consent C(host.gone=HOST) names it.
       - V(0) always inspects the node.
     type: float
     default: 0
@@ -63,19 +71,26 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+inspected:
+  description: The hosts whose facts could not be reused.
+  type: list
+  elements: str
+  returned: with O(all_hosts)
+  sample: [m1]
+  version_added: 2.1.0
 reachable:
   description: Whether the node answered.
   type: bool
-  returned: always
+  returned: without O(all_hosts)
   sample: true
 why:
   description: Why it did not answer, in one sentence.
   type: str
-  returned: always
+  returned: without O(all_hosts)
   sample: ""
 sections:
   description: The result of each section, V(ok), V(timeout) or a reason.
   type: dict
-  returned: always
+  returned: without O(all_hosts)
   sample: {host: ok, etcd: timeout}
 """

@@ -13,7 +13,7 @@ from datetime import datetime, timezone
 from pathlib import Path
 
 from builders.authority import Signer
-from builders.records import Answer, captured_answers
+from builders.records import Answer, Answers, captured_answers
 from builders.replayed import ADDRESSES, replayed
 
 
@@ -32,12 +32,17 @@ def _master(captured: Answer, names: list[str]) -> Answer:
     return captured.everywhere(listed)
 
 
+def fleet(hosts: int) -> Answers:
+    """Return the answers of three control plane nodes, and of the workers n0000, n0001 and so on."""
+    *masters, worker = captured_answers("current")
+    workers = [_worker(worker, number) for number in range(hosts - len(masters))]
+    given = (*(_master(master, [each.name for each in workers]) for master in masters), *workers)
+    return Signer(later=datetime.now(timezone.utc) - worker.at).signed(given)
+
+
 def main() -> None:
     """Write the answers and the inventory."""
-    *masters, worker = captured_answers("current")
-    workers = [_worker(worker, number) for number in range(int(sys.argv[2]) - len(masters))]
-    given = (*(_master(master, [each.name for each in workers]) for master in masters), *workers)
-    print(replayed(Path(sys.argv[1]), "exit 1", Signer(later=datetime.now(timezone.utc) - worker.at).signed(given)))
+    print(replayed(Path(sys.argv[1]), "exit 1", fleet(int(sys.argv[2]))))
 
 
 if __name__ == "__main__":

@@ -14,6 +14,7 @@ incident  the same recovery ÷ that of the last release
 renewal   renew-certificates of a living 3+1 (pki.certs_near_expiry) ÷ oracle_renewal.sh, to the same finish line
 dead_ends  recover-power-loss that can repair nothing ÷ diagnose of the same fault: see dead_ends.py
 simulated  diagnose of up to 1,000 pretended hosts ÷ `raw` of them, in the controller's processor time; needs no lab
+preview   recover-power-loss --check of 300 pretended hosts ÷ diagnose; needs no lab
 commands  each command on 4 and on 40 pretended hosts ÷ diagnose; needs no lab: see commands.py
 output    what our callback and the reports cost ÷ a diagnosis of 100 pretended hosts, in processor time; needs no lab
 judging   judge's evaluation and report of 1,000 broken workers ÷ of 100, in processor time; needs no lab
@@ -318,9 +319,24 @@ def simulated(folder: Path, runs: int, profile: str) -> list[str]:
     return rows
 
 
-def _without_findings(path: Path) -> None:
-    """Diagnose the pretended hosts. One that is unread would be too fast, and one with a finding too slow."""
-    playbook(path, "diagnose.yml", path.parent, check=False)
+def preview(folder: Path, runs: int, profile: str) -> list[str]:
+    """What the preview of a recovery adds to a diagnosis of many healthy hosts."""
+    path = pretended(folder, 300)
+    here: dict[str, list[float]] = {}
+    contenders: dict[str, Callable[[], object]] = {
+        "check": partial(_without_findings, path, "recover_power_loss.yml", "--check"),
+        "diagnose": partial(_without_findings, path),
+    }
+    took = rounds(runs, contenders, here, is_warm=True)
+    return [
+        line("recover-power-loss --check, 300 pretended hosts", took["check"], took["diagnose"], "diagnose"),
+        line("the same, processor time", here["check"], here["diagnose"], "diagnose"),
+    ]
+
+
+def _without_findings(path: Path, book: str = "diagnose.yml", *more: str) -> None:
+    """Run a playbook on pretended hosts. One that is unread would be too fast, and one with a finding too slow."""
+    playbook(path, book, path.parent, *more, check=False)
     report = json.loads((path.parent / "report.json").read_text(encoding="utf-8"))
     if report["findings"] or not all(node["reachable"] for node in report["nodes"]):
         raise SystemExit(f"the pretended hosts are not healthy: {report['findings'][:3]}")
@@ -407,6 +423,7 @@ BENCHES: dict[str, Callable[[Path, int, str], list[str]]] = {
     "functions": functions,
     "reboot": reboot,
     "simulated": simulated,
+    "preview": preview,
     "commands": partial(script, "commands.py"),
     "output": output,
     "judging": judging,

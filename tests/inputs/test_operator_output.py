@@ -110,7 +110,7 @@ def test_a_repair_is_one_line_a_node(tmp_path: Path) -> None:
 def test_the_logs_of_the_night_are_kept_before_the_first_repair(tmp_path: Path) -> None:
     log = base64.b64encode(gzip.compress(b"the reason\n")).decode()
     repair = f"""case $sent in
-      *KR_STEP=evidence@*) [ ! -e {tmp_path}/repaired ] && echo "@value kubelet {log}" ;;
+      *KR_STEP=evidence@*) [ ! -e {tmp_path}/repaired ] && printf '@value %s\\n' "kubelet {log}" "cut {log[:16]}" ;;
       *) : >{tmp_path}/repaired ;;
     esac; echo @done"""
     _, lines = play(tmp_path, "free-disk-space", repair=repair)

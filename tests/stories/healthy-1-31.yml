@@ -14,4 +14,4 @@ logins: true
 each_release: true
 budget:
   diagnose: {tasks: 12, forks: 15, ssh: 9, requests: 84}
-  recover-power-loss: {tasks: 59, forks: 68, ssh: 30, requests: 178}
+  recover-power-loss: {tasks: 50, forks: 59, ssh: 30, requests: 178}

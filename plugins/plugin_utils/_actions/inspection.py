@@ -10,6 +10,7 @@ from datetime import datetime, timezone
 from functools import partial
 from typing import Any, TypeVar
 
+from ansible import context
 from ansible.errors import AnsibleError
 
 from .._diagnose.common.node_gates import gone_consent
@@ -19,7 +20,7 @@ from .._inspect.etcd.etcd_earlier import known_already
 from .._inspect.probe_script import assemble
 from .._run.groups import control_plane, groups_of, roles_of
 from .._run.observe import merge, observe, unreachable
-from .._run.outdated import changed_by, is_recent
+from .._run.outdated import changed_by, has_just_failed, is_recent
 from .._run.store import RunStore
 from .._run.variables import setting
 from .._transport.channel import ask
@@ -27,7 +28,7 @@ from .._transport.reach import reach
 from .._transport.waiting import adopt_factor, scaled
 from ..model import LAYERS, Node
 
-__all__ = ["in_parallel", "inspect_hosts", "overrides_of", "run_probe"]
+__all__ = ["in_parallel", "inspect_hosts", "inspect_outdated", "overrides_of", "run_probe"]
 
 T = TypeVar("T")
 _PATIENCE = 300  # seconds; the probe stops itself after half of that, if the node responds
@@ -61,14 +62,46 @@ def inspect_hosts(
     An unreachable node is a fact, not an error. Facts up to max_age seconds old are reused (the size is then 0), except
     for layers that a step may have changed.
     """
-    if "host" in sections and BOOT not in sections and RunStore.of_this_run().note(BOOT):
-        sections = (*sections, BOOT)
+    sections = _with_boot(sections)
     first = _all_at_once(hosts, partial(_inspect, action, task_vars, sections, max_age))
     masters = _masters(task_vars)
     relying = [name for name in masters[1:] if "rbac" in sections and (name in hosts or masters[0] in hosts)]
     if others := [name for name in relying if _has_relied_in_vain(masters[0], name)]:
         _all_at_once(others, partial(_inspect, action, task_vars, sections, 0))
     return first
+
+
+def inspect_outdated(
+    action: Any, hosts: Sequence[str], task_vars: Mapping[str, Any], sections: tuple[str, ...], max_age: float
+) -> list[str]:
+    """Inspect those hosts whose facts cannot be reused, and return their names. The others cost no process."""
+    store, sections = RunStore.of_this_run(), _with_boot(sections)
+    inside = set(task_vars.get("ansible_play_hosts_all") or ())
+    groups = groups_of(task_vars)
+    central = control_plane(groups)
+    outdated = []
+    for host in hosts:
+        known = store.node(host)
+        if _due(action, task_vars, known, sections, max_age, central):
+            outdated.append(host)
+        elif known is not None and known.outside and host in inside:
+            store.put_node(replace(known, outside=False))
+
+    def inspect(host: str) -> None:
+        try:
+            inspect_hosts(action, [host], task_vars, sections, max_age)
+        except AnsibleError as error:  # a wrong variable of one host must not cost the report of all
+            why = f"its inspection failed before a connection was made: {_one_line(error)}"
+            store.put_node(unreachable(host, roles_of(host, groups), why, datetime.now(timezone.utc)))
+
+    in_parallel(outdated, inspect, int(context.CLIARGS.get("forks") or 1))
+    return outdated
+
+
+def _with_boot(sections: tuple[str, ...]) -> tuple[str, ...]:
+    """Add the section of the next boot to that of the host, if the run asks about that boot."""
+    is_wanted = "host" in sections and BOOT not in sections and RunStore.of_this_run().note(BOOT)
+    return (*sections, BOOT) if is_wanted else sections
 
 
 def in_parallel(hosts: Sequence[str], do: Callable[[str], object], at_once: int = 10) -> None:
@@ -142,11 +175,7 @@ def _inspect(
     store = RunStore.of_this_run()
     with store.locked(f"look-{host}"):  # two workers may need the same host at once
         known = store.node(host)
-        check_mode = bool(action._task.check_mode)
-        # Each attempt waits for the timeout of SSH. A repair keeps trying a host that may still be booting.
-        is_off = known is not None and not known.reachable and (check_mode or _is_gone(action, host, task_vars))
-        central = control_plane(groups_of(task_vars))
-        due = () if max_age and is_off else _due(known, sections, max_age, central, check_mode)
+        due = _due(action, task_vars, known, sections, max_age, control_plane(groups_of(task_vars)))
         if known is not None and not due:
             node, newest, size = known, known, 0
         else:
@@ -165,14 +194,26 @@ def _is_gone(action: Any, host: str, task_vars: Mapping[str, Any]) -> bool:
 
 
 def _due(
-    known: Node | None, asked: tuple[str, ...], max_age: float, masters: list[str], check_mode: bool
+    action: Any,
+    task_vars: Mapping[str, Any],
+    known: Node | None,
+    asked: tuple[str, ...],
+    max_age: float,
+    masters: list[str],
 ) -> tuple[str, ...]:
     """Return the requested layers that must be read again. Steps recorded by --check have changed no node."""
-    if known is None or not max_age or not is_recent(known, asked, datetime.now(timezone.utc), max_age):
+    if known is None or not max_age:
+        return asked
+    store, now, check_mode = RunStore.of_this_run(), datetime.now(timezone.utc), bool(action._task.check_mode)
+    if not known.reachable:
+        # Each attempt waits for the timeout of SSH. A run that repairs or waits keeps trying: the host may be booting.
+        is_idle = not any(store.steps()) and not any(store.waits())
+        is_off = check_mode or _is_gone(action, known.name, task_vars)
+        return () if is_off or (is_idle and has_just_failed(known, now, max_age)) else asked
+    if not is_recent(known, asked, now, max_age):
         return asked
     if check_mode:
         return ()
-    store = RunStore.of_this_run()
     changed = {at: changed_by(store.steps(since=at), known.name, masters) for at in set(map(known.seen, asked))}
     return tuple(layer for layer in asked if layer in changed[known.seen(layer)])
 

@@ -88,6 +88,7 @@ def _waiting(
         "stuck_on": recovery_wait.stuck_on(findings, repaired, phases),
         "cannot_settle": cannot_settle,
         "may_change": not cannot_settle and (recovery_wait.has_repaired(cluster) or is_moving),
+        "is_idle": not (done or diagnosis.steps or is_moving),
         "awaits_restore": recovery_wait.awaits_restore(diagnosis),
         "awaits_api": recovery_wait.awaits_api(diagnosis, cluster),
     }

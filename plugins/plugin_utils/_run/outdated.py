@@ -10,13 +10,18 @@ from .._repair.registry import KINDS
 from .._repair.step_report import StepReport
 from ..model import LAYERS, Node
 
-__all__ = ["changed_by", "is_recent"]
+__all__ = ["changed_by", "has_just_failed", "is_recent"]
 
 
 def is_recent(node: Node, layers: Iterable[str], now: datetime, max_age: float) -> bool:
     """Tell whether all these layers were read in full at most max_age seconds ago."""
     times = (node.seen(layer) if node.sections.get(layer) == "ok" else None for layer in layers)
     return node.reachable and all(at is not None and 0 <= (now - at).total_seconds() <= max_age for at in times)
+
+
+def has_just_failed(node: Node, now: datetime, max_age: float) -> bool:
+    """Tell whether an attempt to reach the node has failed at most max_age seconds ago."""
+    return not node.reachable and node.seen_at is not None and 0 <= (now - node.seen_at).total_seconds() <= max_age
 
 
 def changed_by(steps: Iterable[StepReport], host: str, masters: Collection[str]) -> set[str]:

@@ -10,13 +10,8 @@
     survey_show: diagnosis
 
 - name: Save the facts and the logs
-  kuberevive.cluster.evidence:
-    directory: "{{ lookup('kuberevive.cluster.place', 'kuberevive_report_dir') }}"
-    hosts: "{{ (survey_diagnosis.keep_logs_of + ansible_play_batch[:1]) | intersect(ansible_play_batch) }}"
-    pack: true
+  ansible.builtin.import_tasks: logs.yml
   when: kuberevive_save_evidence | kuberevive.cluster.typed('bool') or survey_diagnosis.evidence | length > 0
-  run_once: true
-  changed_when: false # like the reports, it changes nothing in the cluster
 
 - name: Delete the test pods
   ansible.builtin.import_tasks: canary_end.yml

@@ -17,6 +17,6 @@
   ansible.builtin.import_tasks: inspect.yml
   vars:
     survey_show: nothing
-    survey_inspect_age: "{{ 0 if survey_diagnosis.done or survey_diagnosis.settling or survey_diagnosis.critical else 30 }}"
+    survey_inspect_age: "{{ [survey_max_age | float, 30] | max if survey_diagnosis.is_idle else 0 }}"
     survey_inspect_phases: [functions]
     survey_inspect_wait: "{{ kuberevive_settle_seconds | kuberevive.cluster.typed('seconds') | int }}"

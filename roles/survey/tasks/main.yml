@@ -16,14 +16,14 @@
 
 # Before anything is changed: a repair restarts containers, and their logs go with them.
 - name: Save the logs before repairing the cluster
-  ansible.builtin.include_tasks: logs.yml
+  ansible.builtin.import_tasks: logs.yml
   when:
     - kuberevive_evidence | kuberevive.cluster.typed('bool')
     - kuberevive_report_dir | length > 0
     - not ansible_check_mode
     - survey_diagnosis.kinds | length > 0
     - survey_diagnosis | kuberevive.cluster.findings(severity='critical') | length > 0
-    - inventory_hostname in survey_diagnosis.keep_logs_of
+    - survey_diagnosis.keep_logs_of | intersect(ansible_play_batch) | length > 0
 
 # A phase also visits hosts without a step, because an earlier repair may uncover one. Without any change, none can.
 # A preview visits them if a consent is missing, too: the command only asks about phases that had their turn.

@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta, timezone
+from types import SimpleNamespace
 
 import pytest
 from builders.putting import sent_by
 
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.inspection import _due
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import registry
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import rounds
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult, Wait
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge, unreachable
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import is_recent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node, Step
 
 registry.load()
@@ -56,3 +60,18 @@ def test_a_layer_does_not_become_younger_when_another_is_read() -> None:
     assert is_recent(node, LAYERS, at(10), 10)
     assert not is_recent(node, LAYERS, at(11), 10)
     assert is_recent(node, ("host", "pki"), at(11), 10)
+
+
+@pytest.mark.parametrize(
+    ("ago", "event", "due"), [(5, "", ()), (40, "", LAYERS), (5, "step", LAYERS), (5, "wait", LAYERS)]
+)
+def test_an_unreachable_host_is_tried_again_after_a_while_a_step_or_a_wait(monkeypatch, tmp_path, ago, event, due):
+    store, now = RunStore(tmp_path), datetime.now(timezone.utc)
+    monkeypatch.setattr(RunStore, "of_this_run", classmethod(lambda cls: store))
+    if event == "step":
+        store.add_step(StepReport.of(Step("swap_off", "host", "m1", "", ()), "done", StepResult()))
+    if event == "wait":
+        store.add_wait(Wait("m1", now, now, "waited for an API server"))
+    action = SimpleNamespace(_task=SimpleNamespace(check_mode=False), _templar=None)
+    node = unreachable("w1", ("workers",), "timeout", now - timedelta(seconds=ago))
+    assert _due(action, {}, node, LAYERS, 30, ["m1"]) == due

@@ -3,11 +3,13 @@
 from dataclasses import replace
 
 import pytest
-from builders.captured import captured
+from builders.captured import captured, changed
 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._actions.judge_result import _waiting
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._inspect.pods.pods import Pods, WaitingPod
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run import proving, recovery_wait
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import Diagnosis, Finding, Step
 
 STARTING = Finding("apiserver.down", "m1", "critical", "", settling=True)
 OPEN = [
@@ -66,3 +68,35 @@ def test_the_wait_of_a_master_takes_the_blocked_nodes_last():
     assert "w1" not in args["nodes"]
     assert args["blocked_nodes"] == ["w1"]
     assert args["blocked_by"] == OPEN[0].id
+
+
+def just_started(*owners):
+    """Return a cluster in which the kubelet of w1 has just started, and pods of these owners crash there."""
+    cluster = captured("current", "healthy")
+    pods = tuple(WaitingPod("kube-system/pod", "CrashLoopBackOff", 100, owner=owner) for owner in owners)
+    needs = replace(cluster.node("w1").kubelet.needs, pods=Pods(waiting=pods))
+    return changed(cluster, "w1", "kubelet", active_for=10, needs=needs)
+
+
+@pytest.mark.parametrize(
+    ("owners", "attempts", "seconds"),
+    [
+        (["ReplicaSet/coredns-5d"], {}, 15),
+        (["ReplicaSet/coredns-5d", "DaemonSet/kube-proxy"], {}, 240),
+        (["ReplicaSet/coredns-5d"], {("certs_renew", "m1"): "done"}, 240),
+    ],
+    ids=["alone", "beside one that may start", "after a repair"],
+)
+def test_an_addon_that_only_the_operator_can_correct_is_no_reason_to_wait(owners, attempts, seconds):
+    symptom = Finding("node.pod_network_broken", "w1", "critical", "", settling=True, about="dns", cause=OPEN[3].id)
+    cluster = replace(just_started(*owners), attempts=attempts)
+    assert proving.patience(diagnosis(OPEN[3], symptom), cluster, 240) == seconds
+
+
+def test_the_facts_stay_valid_unless_a_step_is_made_or_planned_or_something_starts():
+    cluster, step = just_started(), Step("swap_off", "host", "w1", "", ())
+    starting = Finding("node.not_ready", "w1", "critical", "", settling=True)
+    assert _waiting(diagnosis(OPEN[0]), cluster, [], [])["is_idle"]
+    assert not _waiting(diagnosis(OPEN[0], starting), cluster, [], [])["is_idle"]
+    assert not _waiting(replace(diagnosis(OPEN[0]), steps=(step,)), cluster, [], [])["is_idle"]
+    assert not _waiting(diagnosis(), cluster, [StepReport.of(step, "done", StepResult())], [])["is_idle"]
