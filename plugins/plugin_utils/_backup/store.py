@@ -76,7 +76,10 @@ def receipts(store: Store) -> list[Receipt]:
 def fits_receipt(store: Store, name: str) -> bool:
     """Tell whether the archive has the size that its receipt records, so that it was not cut off."""
     sizes = store.sizes()
-    receipt = _receipt(store, name, sizes) if name in sizes else None
+    try:
+        receipt = _receipt(store, name, sizes) if name in sizes else None
+    except BackupError:  # the archive itself may be readable and whole
+        return False
     return receipt is not None and receipt.proof is not None
 
 

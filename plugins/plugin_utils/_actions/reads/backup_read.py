@@ -115,9 +115,17 @@ def _due_whole(known: Known) -> Iterator[str]:
     cluster, backup = known.observed, known.observed.backup
     if backup is None or cluster.verified_backup == backup.name or not _is_given(known):
         return
-    is_restore_source = any(path == backup.name for __, path in cluster.placed)
-    if is_restore_source or not backup.fits_receipt or _is_before_repairs(known):
+    is_demanded = _is_needed(known) and known.scope.settings.get("kuberevive_backup_needed")
+    if is_demanded or not backup.fits_receipt or _is_restore_source(known, backup) or _is_before_repairs(known):
         yield backup.name
+
+
+def _is_restore_source(known: Known, backup: Backup) -> bool:
+    """Tell whether the plan restores the backup or offers that. Blank machines have no etcd to restore yet."""
+    if any(path == backup.name for __, path in known.observed.placed):
+        return True
+    consents = [step.consent for step in known.diagnosis.steps] + [no.consent for no in known.diagnosis.refusals]
+    return restore_consent(known.observed) in " ".join(consents).split()
 
 
 def _is_before_repairs(known: Known) -> bool:

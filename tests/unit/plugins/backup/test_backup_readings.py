@@ -147,11 +147,32 @@ def test_a_diagnosis_still_notices_an_archive_that_is_cut_off(run, has_receipt):
         run.judge(HEALTHY, "plan")
 
 
-def test_a_diagnosis_only_offers_to_restore_a_backup_that_is_whole(run):
+@pytest.mark.parametrize("allow", [(), (RESTORE,)], ids=["asked", "allowed"])
+@pytest.mark.parametrize("cluster", [without_data(), blank()], ids=["without data", "blank"])
+def test_a_diagnosis_only_offers_to_restore_a_backup_that_is_whole(run, cluster, allow):
     run.alter()
-    found, known = run.judge(without_data(), "diagnosis")
+    found, known = run.judge(cluster, "diagnosis", *allow)
+    assert not any(RESTORE in planned.consent for planned in (*found.refusals, *found.steps))
     assert (known.backup, "was altered" in run.warnings[0]) == (None, True)
-    assert RESTORE not in {refusal.consent for refusal in found.refusals}
+
+
+def test_a_run_that_needs_a_backup_stops_at_a_damaged_one_although_its_plan_is_empty(run):
+    run.settings["kuberevive_backup_needed"] = True
+    run.alter()
+    with pytest.raises(AnsibleActionFail, match="was altered"):
+        run.judge(HEALTHY, "plan")
+
+
+def test_a_named_archive_is_verified_and_used_if_its_receipt_cannot_be_read(run, monkeypatch):
+    opening = Path.open
+
+    def denied(path, *args, **options):
+        if path.suffix == ".json":
+            raise PermissionError(13, "Permission denied", str(path))
+        return opening(path, *args, **options)
+
+    monkeypatch.setattr(Path, "open", denied)
+    assert run.judge(HEALTHY, "plan")[1].verified_backup == run.archive.name
 
 
 @pytest.mark.parametrize("is_rebuilt", [True, False])
