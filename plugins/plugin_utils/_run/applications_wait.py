@@ -10,7 +10,7 @@ from .._diagnose.applications.following import CODES
 from .._diagnose.applications.job_failures import next_run_by, outage_behind
 from .._diagnose.applications.outages import DAY, has_had_outage
 from .._diagnose.applications.progress import next_try, worth_waiting_until
-from .._diagnose.applications.start_order import logged_peer
+from .._diagnose.applications.start_order import says_that_it_waits
 from .._diagnose.applications.wording import state_of, title_of
 from .._diagnose.common.failure_rules import search
 from .._diagnose.views.leases import names_of
@@ -56,7 +56,7 @@ class ApplicationsWait:
             if self._fails_by_itself(account) and name not in needed:
                 is_older = account.own_fault and account.standstill == "critical"
                 until = 0 if is_older else min(until, max(self.began, changed) + _BRIEF)
-            if _awaits_its_peer(account, cluster):
+            if _awaits_its_peer(account, cluster) and name not in needed:
                 until = min(until, max(changed, self.began if is_recent else 0) + _BRIEF)
             due = next_try(account.pod, cluster) if account.pod else 0
             if now < until and due < min(deadline, until):
@@ -97,4 +97,4 @@ def _awaits_its_peer(account: Account, cluster: Cluster) -> bool:
     """Tell whether the pod's own log proves a deadlock, which only the operator can end. Else it may be slow."""
     if not account.is_deadlocked or account.pod is None or cluster.applications is None:
         return False
-    return bool(logged_peer(account.pod, account.workload, cluster.applications))
+    return says_that_it_waits(account.pod, account.workload, cluster.applications)

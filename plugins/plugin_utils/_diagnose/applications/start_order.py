@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 from ..._inspect.applications.applications import Applications, Pod, Workload
 from .outage_blame import Failure
 
-__all__ = ["WAY_OUT", "is_deadlocked", "logged_peer", "waiting_for_peer"]
+__all__ = ["WAY_OUT", "is_deadlocked", "says_that_it_waits", "waiting_for_peer"]
 
 WAY_OUT = (
     "to start all pods together, delete the StatefulSet with --cascade=orphan, "
@@ -28,18 +29,32 @@ def is_deadlocked(pod: Pod, workload: Workload, failure: Failure, facts: Applica
     return not (failure.is_updated and failure.comes_with_template and min(peers_data) < failure.changed)
 
 
-def logged_peer(pod: Pod, workload: Workload, facts: Applications) -> str:
-    """Return a pod that is not created because of this one and that its log names, or ""."""
-    runs = facts.nodes.get(pod.node)
-    lines = (line for each in pod.containers for line in (runs.words.get(f"{pod.uid}/{each.name}", ()) if runs else ()))
-    words = {word for line in lines for word in re.findall(r"[\w-]+", line.text)}
+def _logs(pod: Pod, facts: Applications) -> list[list[str]]:
+    """Return the last lines of each of the pod's containers that has any."""
+    words = facts.nodes[pod.node].words if pod.node in facts.nodes else {}
+    logs = (words.get(f"{pod.uid}/{container.name}", ()) for container in pod.containers)
+    return [[line.text for line in log] for log in logs if log]
+
+
+def _named_peer(lines: Iterable[str], workload: Workload) -> str:
+    """Return a pod that is not created yet and that these lines name, or ""."""
+    words = {word for line in lines for word in re.findall(r"[\w-]+", line)}
     return next((name for name in workload.held_back if name in words), "")
+
+
+def says_that_it_waits(pod: Pod, workload: Workload, facts: Applications) -> bool:
+    """Tell whether a container's newest line is about waiting for a pod that is not created because of this one.
+
+    The name alone is not enough: a database that replays its log for minutes has logged its missing peers, too.
+    """
+    newest = (log[-1] for log in _logs(pod, facts))
+    return bool(_named_peer((line for line in newest if "wait" in line.lower()), workload))
 
 
 def waiting_for_peer(pod: Pod, workload: Workload, facts: Applications) -> str:
     """Say which pod is not created because of this one, or return "". Only the pod's log proves that it waits."""
     own = pod.name.partition("/")[2]
-    if peer := logged_peer(pod, workload, facts):
+    if peer := _named_peer((line for log in _logs(pod, facts) for line in log), workload):
         return f"{own} waits for {peer}, which OrderedReady does not create until {own} is ready"
     if not any(map(facts.claims.get, workload.held_back_claims)):
         return ""

@@ -249,6 +249,28 @@ def test_a_recovery_does_not_wait_out_a_deadlock_that_the_log_proves(log, repair
     assert bool(ApplicationsWait(NOW, 240, repaired).reason(diagnosed(cluster), then)) == waits
 
 
+@pytest.mark.parametrize(
+    "log",
+    [
+        ["Seed provider couldn't lookup host mq-1.mq.queue.svc.cluster.local", "Replaying the commit log"],
+        ["Cannot open channel to 2 at election address mq-1.mq:3888"],
+        ["waiting for mq-1.mq", "no peer has answered, so the queues are rebuilt from the disk"],
+        ["members: mq-0, mq-1", "waiting for the index to load"],
+    ],
+    ids=["seed", "election", "goes on alone", "another wait"],
+)
+def test_a_slow_start_is_waited_for_although_its_log_has_named_the_peer(log):
+    cluster = broker(ALONE | {"log": log})
+    then = replace(cluster, now=cluster.now + timedelta(seconds=40))
+    assert ApplicationsWait(NOW, 240, NOW).reason(diagnosed(cluster), then)
+
+
+def test_a_required_broker_gets_the_whole_wait():
+    cluster = replace(broker(ALONE), settings={"kuberevive_required_workloads": ["statefulset/queue/mq"]})
+    then = replace(cluster, now=cluster.now + timedelta(seconds=40))
+    assert ApplicationsWait(NOW, 240, NOW).reason(diagnosed(cluster), then)
+
+
 def test_without_its_log_a_broker_is_not_said_to_wait():
     (finding,) = diagnosed(broker(ALONE | {"log": []})).critical
     assert ": if mq-0 waits for mq-1, it waits for ever" in finding.summary
