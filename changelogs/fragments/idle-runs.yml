@@ -7,5 +7,8 @@ minor_changes:
     **Waits.** A recovery no longer waits for minutes for a StatefulSet whose log shows a deadlock. If it has repaired nothing, the same
     holds for an add-on whose configuration only you can correct.
   - >-
-    **Modules.** ``node_info`` has the option ``all_hosts``. With ``max_age``, it also reuses a failed attempt to reach a host, until the run
-    makes a step or waits.
+    **Modules.** ``node_info`` has the option ``all_hosts``.
+bugfixes:
+  - >-
+    **Your own playbooks.** A connection variable of the play that is a template, such as ``ansible_user: "{{ admin }}"``, is now evaluated
+    for each host that a task connects to.

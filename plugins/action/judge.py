@@ -35,6 +35,7 @@ from ..plugin_utils._run import proving, rerun
 from ..plugin_utils._run.diagnosis import diagnose_and_plan
 from ..plugin_utils._run.evidence_archive import archive_path
 from ..plugin_utils._run.options import check_options
+from ..plugin_utils._run.outdated import IDLE
 from ..plugin_utils._run.preload import preload
 from ..plugin_utils._transport.waiting import scaled
 from ..plugin_utils.model import Cluster, Diagnosis
@@ -87,7 +88,9 @@ class ActionModule(StepBase):
         elif phases and self.store.note(_TOLD) is None:  # a role in a site's own playbook
             say_found(self.store, diagnosis, cluster, phases, self.batch)
         files = {"report": saved, "not_written": published.error}
-        return {**result, "changed": False, **result_of(diagnosis, report, phases, put_off), **files}
+        summary = result_of(diagnosis, report, phases, put_off)
+        self.store.put_note(IDLE, summary["is_idle"] and self.store.note(_TOLD) is not None)
+        return {**result, "changed": False, **summary, **files}
 
     def _settled(self, scope: Scope) -> tuple[Diagnosis, Cluster]:
         """Evaluate, and with the option `wait` evaluate again while a failed health test may still pass."""

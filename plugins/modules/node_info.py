@@ -47,8 +47,8 @@ options:
     description:
       - Seconds for which this run's last inspection of the node is reused. The layers that a step may have changed are
         read again.
-      - An unreachable node is tried again after that time, and always once the run has made a step or has waited. It is
-        not tried again in check mode, or if the consent C(host.gone=HOST) names it.
+      - An unreachable node is tried again, except in check mode, or if the consent C(host.gone=HOST) names it. Between
+        the plan and the verdict of a run that has nothing to repair or to wait for, it is only tried after that time.
       - V(0) always inspects the node.
     type: float
     default: 0

@@ -67,17 +67,14 @@ def test_each_part_goes_to_its_own_host(tmp_path: Path) -> None:
     assert ['User="ops"' in parts for parts in calls] == [False, True, False, False]
 
 
-@pytest.mark.parametrize(
-    ("options", "gone", "max_age", "attempts"),
-    [((), "m22", 0.001, 3), ((), "m22", 600, 2), (("--check",), "m22", 0.001, 2), ((), "m2", 0.001, 2)],
-)
+@pytest.mark.parametrize(("options", "gone", "attempts"), [((), "m22", 3), (("--check",), "m22", 2), ((), "m2", 2)])
 def test_a_host_that_is_off_is_only_waited_for_again_if_it_may_come_back(
-    tmp_path: Path, options: tuple[str, ...], gone: str, max_age: float, attempts: int
+    tmp_path: Path, options: tuple[str, ...], gone: str, attempts: int
 ) -> None:
     (tmp_path / "ssh").write_text('#!/bin/sh\ncat >/dev/null; echo >>"$0.log"; exit 255\n', encoding="utf-8")
     (tmp_path / "ssh").chmod(0o755)
     settings = {"ansible_ssh_executable": str(tmp_path / "ssh"), "kuberevive_allow": [f"host.gone={gone}"]}
-    tasks = [{"kuberevive.cluster.node_info": {"max_age": age}} for age in (0, max_age, 0)]
+    tasks = [{"kuberevive.cluster.node_info": {"max_age": age}} for age in (0, 10, 0)]
     play = {"hosts": "m2", "gather_facts": False, "vars": settings, "tasks": tasks}
     (tmp_path / "play.yml").write_text(yaml.safe_dump([play]), encoding="utf-8")
     done = ansible_playbook("-i", "m2,", str(tmp_path / "play.yml"), *options)

@@ -20,7 +20,7 @@ from .._inspect.etcd.etcd_earlier import known_already
 from .._inspect.probe_script import assemble
 from .._run.groups import control_plane, groups_of, roles_of
 from .._run.observe import merge, observe, unreachable
-from .._run.outdated import changed_by, has_just_failed, is_recent
+from .._run.outdated import IDLE, changed_by, has_just_failed, is_recent
 from .._run.store import RunStore
 from .._run.variables import setting
 from .._transport.channel import ask
@@ -206,8 +206,8 @@ def _due(
         return asked
     store, now, check_mode = RunStore.of_this_run(), datetime.now(timezone.utc), bool(action._task.check_mode)
     if not known.reachable:
-        # Each attempt waits for the timeout of SSH. A run that repairs or waits keeps trying: the host may be booting.
-        is_idle = not any(store.steps()) and not any(store.waits())
+        # Each attempt waits for the timeout of SSH. Yet the host may boot, or a site's own task may bring it back.
+        is_idle = store.note(IDLE) and not any(store.steps()) and not any(store.waits())
         is_off = check_mode or _is_gone(action, known.name, task_vars)
         return () if is_off or (is_idle and has_just_failed(known, now, max_age)) else asked
     if not is_recent(known, asked, now, max_age):

@@ -10,7 +10,10 @@ from .._repair.registry import KINDS
 from .._repair.step_report import StepReport
 from ..model import LAYERS, Node
 
-__all__ = ["changed_by", "has_just_failed", "is_recent"]
+__all__ = ["IDLE", "changed_by", "has_just_failed", "is_recent"]
+
+# The note that a run is between its plan and its verdict, that no step is planned, and that nothing is starting.
+IDLE = "idle"
 
 
 def is_recent(node: Node, layers: Iterable[str], now: datetime, max_age: float) -> bool:

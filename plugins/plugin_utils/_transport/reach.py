@@ -27,7 +27,7 @@ def reach(action: Any, host: str, task_vars: Mapping[str, Any]) -> Any:
     """Return a copy of the action that is connected to `host`. The caller closes the connection."""
     if host not in (task_vars.get("hostvars") or {}):
         raise AnsibleError(f"the inventory has no host {host}")
-    own = _Variables(host, task_vars)
+    own = _Variables(action, host, task_vars)
     task = action._task
     there = copy(action)
     there._play_context = context = action._play_context.copy()
@@ -62,26 +62,37 @@ def reach(action: Any, host: str, task_vars: Mapping[str, Any]) -> Any:
 class _Variables:
     """The variables of a host, and those that the play has for all hosts."""
 
-    def __init__(self, host: str, task_vars: Mapping[str, Any]) -> None:
+    def __init__(self, action: Any, host: str, task_vars: Mapping[str, Any]) -> None:
         hosts = task_vars["hostvars"]
         here = hosts.get(task_vars.get("inventory_hostname")) or {}
-        self._own = hosts[host]
+        self._action, self._host, self._hosts, self._own = action, host, hosts, hosts[host]
         # Ansible adds the connection of the task's own host to its variables, under all names of each option.
-        of_connection = [
-            names
-            for option, names in constants.MAGIC_VARIABLE_MAPPING.items()
-            if option == "remote_addr" or any(name in here for name in names)
-        ]
-        skipped = {name for names in of_connection for name in names}
+        skipped: set[str] = set()
+        for option, names in constants.MAGIC_VARIABLE_MAPPING.items():
+            templates = {name for name in names if _is_template(task_vars.get(name))}
+            if any(name in here for name in names):
+                skipped.update(names)
+            elif templates or option == "remote_addr":
+                skipped.update(set(names) - templates)
         self._play = {k: v for k, v in task_vars.items() if k not in here and k not in skipped}
         self._play["inventory_hostname"] = host  # a variable of the task that hostvars do not have
 
     def get(self, name: str, default: Any = None) -> Any:
-        """Return the host's value of a variable, else the play's value, else the default."""
-        return self._own[name] if name in self._own else self._play.get(name, default)
+        """Return the host's value of a variable, else the play's value for that host, else the default."""
+        if name in self._own:
+            return self._own[name]
+        value = self._play.get(name, default)
+        if not _is_template(value):
+            return value
+        variables = {**self._play, **self._hosts.raw_get(self._host)}
+        return self._action._templar.copy_with_new_env(available_variables=variables).template(value)
 
     def __contains__(self, name: str) -> bool:
         return name in self._own or name in self._play
+
+
+def _is_template(value: object) -> bool:
+    return isinstance(value, str) and ("{{" in value or "{%" in value)
 
 
 def _set(plugin: Any, kind: str, own: _Variables, keys: dict[str, Any]) -> None:

@@ -13,7 +13,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair import 
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.planner.plan import rounds
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.step_report import StepReport, StepResult, Wait
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.observe import merge, unreachable
-from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import is_recent
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.outdated import IDLE, is_recent
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._run.store import RunStore
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils.model import LAYERS, Node, Step
 
@@ -63,11 +63,13 @@ def test_a_layer_does_not_become_younger_when_another_is_read() -> None:
 
 
 @pytest.mark.parametrize(
-    ("ago", "event", "due"), [(5, "", ()), (40, "", LAYERS), (5, "step", LAYERS), (5, "wait", LAYERS)]
+    ("ago", "event", "due"),
+    [(5, "", ()), (40, "", LAYERS), (5, "step", LAYERS), (5, "wait", LAYERS), (5, "start", LAYERS)],
 )
-def test_an_unreachable_host_is_tried_again_after_a_while_a_step_or_a_wait(monkeypatch, tmp_path, ago, event, due):
+def test_an_unreachable_host_is_tried_again_unless_the_run_is_idle(monkeypatch, tmp_path, ago, event, due):
     store, now = RunStore(tmp_path), datetime.now(timezone.utc)
     monkeypatch.setattr(RunStore, "of_this_run", classmethod(lambda cls: store))
+    store.put_note(IDLE, event != "start")
     if event == "step":
         store.add_step(StepReport.of(Step("swap_off", "host", "m1", "", ()), "done", StepResult()))
     if event == "wait":
