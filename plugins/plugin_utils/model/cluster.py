@@ -203,6 +203,7 @@ class Cluster:
     # "api" or "etcd" -> the pods and volumes there. Only read if a mount is missing, and a volume's path is unknown.
     volume_paths: dict[str, Placed] = field(default_factory=dict)
     # Host -> public key -> path of a copy of the private key. Searched for only if the cluster has lost a key.
+    # The entry UNSEARCHED names the places whose search has not ended.
     found_keys: dict[str, dict[str, str]] = field(default_factory=dict)
     # (host, image) -> what is damaged. Only the images with which pods fail are compared.
     image_damage: dict[tuple[str, str], ImageDamage] = field(default_factory=dict)

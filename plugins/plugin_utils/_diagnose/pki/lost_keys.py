@@ -7,9 +7,10 @@ from ...model import Cluster, once
 from .identity import ACCOUNTS, keys_of
 from .shared_keys import files_of, retired, system_token_keys
 
-__all__ = ["TO_NEW", "TO_OLD", "copy_of", "replaced_account_key", "trusted_cas", "wanted_key"]
+__all__ = ["TO_NEW", "TO_OLD", "UNSEARCHED", "copy_of", "replaced_account_key", "trusted_cas", "wanted_key"]
 
 TO_OLD, TO_NEW = "pki.old_keys", "pki.new_keys"  # consents
+UNSEARCHED = "unsearched"  # in Cluster.found_keys, in place of a key: the places whose search has run out of time
 
 
 @once

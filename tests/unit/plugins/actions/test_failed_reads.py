@@ -35,6 +35,12 @@ def test_a_finished_search_without_a_key_is_a_result():
     assert keys_read._read(Work(lambda *asked: "@done\n"), KNOWN, ["m1"]) == {"m1": {}}
 
 
+def test_a_place_that_was_not_searched_is_noted_beside_the_keys_of_the_others():
+    answer = "unsearched /home\nunsearched /srv\n@value key_1 AAAA /root/ca.key\n@done\n"
+    found = keys_read._read(Work(lambda *asked: answer), KNOWN, ["m1"])["m1"]
+    assert sorted(found.values()) == ["/home, /srv", "/root/ca.key"]
+
+
 def test_half_a_word_is_no_proof_of_a_hang():
     assert pace_read._read(Work(lambda *asked: "@value kubelet bu"), KNOWN, "w1", ("kubelet",)) == {}
 

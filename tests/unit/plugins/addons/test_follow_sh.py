@@ -84,6 +84,18 @@ def test_only_the_public_half_of_a_copy_leaves_the_node(machine):
     )
 
 
+def test_a_search_for_keys_that_runs_out_of_time_says_so(machine):
+    machine.program("find", "case $1 in /slow/) exit 124 ;; /missing/) exit 1 ;; esac")
+    answer = machine.run("keys_find.sh", places="/slow\n/missing\n/quick")
+    assert (answer.done, answer.rest) == (True, ["unsearched /slow"])
+
+
+def test_many_files_with_the_name_of_a_key_do_not_hide_the_last(machine):
+    machine.program("find", "seq -f '/home/%g/ca.key' 61")
+    machine.program("openssl", "echo AAAA")
+    assert "AAAA /home/61/ca.key" in machine.run("keys_find.sh", places="/home").values.values()
+
+
 @pytest.mark.parametrize("clusters", [1, 2])
 def test_roots_kubeconfig_is_only_replaced_if_it_has_nothing_else(machine, clusters):
     copy, text = machine.root / "config", "server: a\n" * clusters + "client-certificate-data: b\n"

@@ -137,6 +137,15 @@ def test_no_key_is_made_before_each_master_was_searched_for_a_copy():
     assert (steps, refused["keys_new@m1"].reason.partition(" for")[0]) == ({}, "m2 could not be searched")
 
 
+def test_no_key_is_made_while_the_search_of_one_place_has_not_ended():
+    m1 = with_cert(OLD.master("m1"), "ca", key_state="empty", key_sha256="")
+    steps, refused = planned_for(
+        replace(cluster_of(m1, W1, allow="pki.new_keys"), found_keys={"m1": {"unsearched": "/home"}})
+    )
+    assert steps == {}
+    assert "/home on m1" in refused["keys_new@m1"].reason
+
+
 def test_with_the_whole_directory_the_service_account_key_is_lost_too():
     m1 = OLD.master("m1")
     gone = {"state": "missing", "public_sha256": ""}

@@ -9,7 +9,7 @@ from ...._diagnose.common.enumerations import briefly
 from ...._diagnose.common.unfinished import NEW_KEYS, with_mark
 from ...._diagnose.pki.certificates import authority_of, managed
 from ...._diagnose.pki.identity import ca_of, dispute, keys_of, lost_ca
-from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, trusted_cas
+from ...._diagnose.pki.lost_keys import TO_NEW, TO_OLD, UNSEARCHED, trusted_cas
 from ...._diagnose.pki.shared_keys import files_of
 from ....codec import to_plain
 from ....model import Cluster, Finding, Node
@@ -53,6 +53,12 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         raise Refuse("the CA of etcd is not replaced while etcd has machines of its own: restore it from one of them")
     if names and (unsearched := [m.name for m in cluster.masters if m.name not in cluster.found_keys]):
         raise Refuse(f"{briefly(unsearched)} could not be searched for copies of the lost keys: run this again")
+    late = [f"{found[UNSEARCHED]} on {host}" for host, found in cluster.found_keys.items() if UNSEARCHED in found]
+    if names and late:
+        raise Refuse(
+            f"the search for copies of the lost keys has not ended in {'; '.join(late)}: run this again, with "
+            "-e kuberevive_time_factor=3 if that is large or slow, or unmount it if it hangs"
+        )
     first = next(m for m in cluster.masters if m is node or beyond_restore(m, cluster))
     if first is not node:
         raise Refuse(f"{first.name} makes the new keys for all control plane nodes", later=True)
