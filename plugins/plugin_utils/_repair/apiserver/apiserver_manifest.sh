@@ -4,9 +4,10 @@
 # KR_ARG_FILE, KR_ARG_SHA256 (as inspected), KR_ARG_CONTENT and KR_ARG_NEW_SHA256;
 # KR_ARG_AUTHN_FILE, KR_ARG_AUTHN, KR_ARG_AUTHN_SHA256; KR_ARG_PATCH_FILE, KR_ARG_PATCH: contents in base64;
 # KR_ARG_ADDRESS … KR_ARG_KEY: as in kr_health.
+# KR_ARG_LASTING: why the new manifest stays once its kube-apiserver has answered, even if that is not ready.
 # Writes only: kube-apiserver's own manifest.
 # Needs: api.sh change_lines.sh
-# Optional: address authn authn_file authn_sha256 content file new_sha256 patch patch_file port sha256
+# Optional: address authn authn_file authn_sha256 content file lasting new_sha256 patch patch_file port sha256
 
 # kr_write PATH BASE64 MODE OWNER: back up and write a file that goes with the manifest, unless PATH is empty.
 kr_write() {
@@ -17,13 +18,17 @@ kr_write() {
   kr_did "wrote $1"
 }
 
-# kr_ready SECOND: succeed if a kube-apiserver that started after that time is ready.
+# kr_ready SECOND: succeed if a kube-apiserver that started after that time is ready. Set KR_HAS_SERVED if it answers.
 kr_ready() {
-  kr_newer kube-apiserver "$1" && kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT"
+  kr_newer kube-apiserver "$1" || return 1
+  ! kr_ready_at 3 "https://$(kr_host "$KR_ARG_ADDRESS"):$KR_ARG_PORT" || return 0
+  case $KR_SAID in *@code=[1-5]*) KR_HAS_SERVED=yes ;; esac
+  return 1
 }
 
-# kr_manifest_back WHY: restore the old files, and fail.
+# kr_manifest_back WHY: restore the old files unless the change must last, and fail.
 kr_manifest_back() {
+  [ -z "${KR_ARG_LASTING:-}" ] || [ -z "$KR_HAS_SERVED" ] || kr_fail "$1; $KR_ARG_LASTING"
   # The old kube-apiserver may not start with the new authentication configuration.
   [ -z "$KR_ARG_AUTHN_SHA256" ] || kr_lines_back kr_put "$KR_ARG_AUTHN_FILE"
   kr_lines_back kr_put_manifest "$KR_ARG_FILE" || kr_fail "$1; there is no copy of the old manifest"
@@ -32,6 +37,7 @@ kr_manifest_back() {
 }
 
 kr_alone control_plane 300
+KR_HAS_SERVED=''
 if [ "$(kr_sha256 <"$KR_ARG_FILE")" = "$KR_ARG_NEW_SHA256" ]; then
   kr_note "$KR_ARG_FILE is already correct"
 else

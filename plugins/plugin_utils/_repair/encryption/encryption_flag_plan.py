@@ -69,7 +69,8 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         is_mounted_anew=not is_mounted,
         is_shared=is_shared and not any(each.is_master for each in cluster.unseen),
     )
-    return Planned(title, args, _CONSENT, sh=replacing_args(node, cluster, manifest, text))
+    lasting = f"--{FLAG} stays, because Secrets may have been encrypted with it: add it to kubeadm-config, too"
+    return Planned(title, args, _CONSENT, sh={**replacing_args(node, cluster, manifest, text), "lasting": lasting})
 
 
 def _paths_on(host: str, proven: Candidate, cluster: Cluster) -> list[str]:
@@ -101,8 +102,8 @@ StepKind[FlagArgs](
     doc="""Give an API server C(--encryption-provider-config) back, which an upgrade with kubeadm may have dropped.
 
 The flag names the file on the node whose keys decrypt all encrypted records in etcd. If only another control plane node
-has that file, it is copied first, through memory only. If the new kube-apiserver is not ready within 180 seconds, the
-old manifest is restored.
+has that file, it is copied first, through memory only. If the new kube-apiserver does not answer within 180 seconds,
+the old manifest is restored. One that answers keeps the flag even if it is not ready: it may have encrypted Secrets.
 
 If all control plane nodes have the file at that path, the flag is added to C(kubeadm-config), too, so that the next
 upgrade keeps it.

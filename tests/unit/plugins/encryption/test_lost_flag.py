@@ -85,6 +85,7 @@ def test_the_flag_names_a_lasting_file_of_the_node_that_the_pod_sees(host, path,
     assert f"- --encryption-provider-config={used}\n" in manifest
     assert (f"mountPath: {used}\n" in manifest, bool(step.args["copied"])) == (is_mounted_anew, used != path)
     assert not step.args["is_shared"]
+    assert "--encryption-provider-config stays" in step.args["lasting"]
 
 
 def test_a_file_with_another_key_is_not_offered():
