@@ -34,6 +34,7 @@ __all__ = ["SCRIPTS", "apply", "carry_out", "check_kubelets", "describe_changes"
 SCRIPTS = "run_undo.sh"
 _OBJECTS = "object_undo.sh"
 _ETCD = "etcd_quorum_restore"
+_GOES_BACK = "upgrade_undo"
 _MAY_STOP = "the other etcd members have a quorum without this one, which may stop now"
 _NO_QUORUM = "the undo may stop the etcd member of this node, and etcd is not proven to have a quorum without it"
 _SWITCHES = {
@@ -89,7 +90,27 @@ def read(
     # "all" does not cover an undo that loses data.
     if _ETCD not in named and (lost := etcd_undo.would_lose(restored, _revision(answer.values))):
         return with_etcd(undo, (), f"{lost}; to undo it anyway, name {_ETCD} in kuberevive_undo")
-    return with_etcd(undo, sorted(etcd_undo.find(work, run, cluster)))
+    hosts = sorted(etcd_undo.find(work, run, cluster))
+    for master in cluster.masters:
+        if _stays_gone_back(work, run, master.name, undo.back if master.name == node.name else ()):
+            why = f"the API server of {master.name} has gone back to a version that is older than the earlier data"
+            return with_etcd(undo, (), f"{why}: undo {_GOES_BACK} or upgrade again, then repeat this rollback")
+    return with_etcd(undo, hosts)
+
+
+def _stays_gone_back(work: Work, run: str, host: str, returning: Collection[str]) -> bool:
+    """Tell whether that run has taken an upgrade of the host's API server back, and its newer manifest stays away.
+
+    returning: the files of the host that get their earlier content before the data of etcd does.
+    """
+    answer = work.pipe(SCRIPTS, {**_NOTHING, "do": "tell", "id": run}, 120, at=host)
+    if why := answer.unfinished or answer.values.get("too_new"):
+        raise StepRefused("unknown", f"the journal of the run on {host} could not be read: {why}")
+    texts = {change.text for change in changes_of(_text(answer.values, "journal")) if change.kind == _GOES_BACK}
+    for path, file in _files(answer.values).items():
+        if path.endswith("/kube-apiserver.yaml") and f"put {path}" in texts:
+            return file.now != file.before and path not in returning
+    return False
 
 
 def _has_member(node: Node) -> bool:
@@ -144,6 +165,12 @@ def _text(values: dict[str, str], name: str) -> str:
     return base64.b64decode(values.get(name, "")).decode(errors="replace")
 
 
+def _files(values: dict[str, str]) -> dict[str, FileChange]:
+    """Return by path the files that the run has changed."""
+    rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
+    return {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
+
+
 def undo_in(
     values: dict[str, str],
     named: Collection[str],
@@ -152,8 +179,7 @@ def undo_in(
     trial: str = "",
 ) -> Undo:
     """Build the Undo from the answer of run_undo.sh. See object_changes for `now`, and undo_of for `needed`."""
-    rows = [line.split("\t", 4) for line in _text(values, "files").splitlines()]
-    files = {path: FileChange(now, before, written, bool(over)) for now, before, written, over, path in rows}
+    files = _files(values)
     times = (line.split(" ", 1) for line in _text(values, "modified").splitlines())
     ended = max(map(int, values.get("ended", "").split()), default=0)
     journal, files = completed(_text(values, "journal"), files, {path: int(time) for time, path in times}, ended)

@@ -121,3 +121,41 @@ def test_data_that_was_replaced_since_is_no_longer_that_of_the_run() -> None:
     undo = run_undo.read(Nodes(subject), RUN, ["etcd_quorum_restore"], subject)  # type: ignore[arg-type]  # a fake
     assert undo.etcd == ()
     assert "restore-etcd.yml can restore it" in " ".join(run_undo.kept(undo))
+
+
+class GoneBack(Nodes):
+    """The run has also taken the API server of one node back. now: the fingerprint that its manifest has."""
+
+    def __init__(self, subject: Cluster, back: str, now: str) -> None:
+        super().__init__(subject)
+        self.back, self.now = back, now
+
+    def pipe(self, script: str, args: dict[str, Any], limit: int = 0, at: str = "") -> Answer:
+        if args["do"] != "tell" or (at or self.host) != self.back:
+            return super().pipe(script, args, limit, at)
+        path = "/etc/kubernetes/manifests/kube-apiserver.yaml"
+        journal = "".join(f"t\tupgrade_undo@{self.back}\t{word} {path}\n" for word in ("backup", "put")) + JOURNAL
+        texts = {"journal": journal, "files": f"{self.now}\tnew\told\t\t{path}\n"}
+        lines = (f"@value {name} {base64.b64encode(text.encode()).decode()}\n" for name, text in texts.items())
+        return Answer(0, "".join(lines) + "@done", "")
+
+
+@pytest.mark.parametrize(
+    ("back", "now", "more", "undone"),
+    [
+        ("m1", "old", [], False),
+        ("m2", "old", [], False),
+        ("m2", "edited", [], False),
+        ("m2", "old", ["upgrade_undo"], False),
+        ("m2", "new", [], True),
+        ("m1", "old", ["upgrade_undo"], True),
+    ],
+)
+def test_newer_data_does_not_return_under_an_api_server_that_has_gone_back(
+    back: str, now: str, more: list[str], undone: bool
+) -> None:
+    subject = restored()
+    work: Any = GoneBack(subject, back, now)
+    undo = run_undo.read(work, RUN, ["etcd_quorum_restore", *more], subject, spares_etcd=True)
+    assert bool(undo.etcd) is undone
+    assert (f"the API server of {back} has gone back" in " ".join(run_undo.kept(undo))) is not undone
