@@ -21,7 +21,7 @@ from ..views.etcd_unused import list_both, runs_elsewhere, unused_data
 from ..views.etcd_volume import unmounted
 from ..views.rbac import started_empty
 from ..views.rbac import view as role_view
-from .etcd_sources import is_restore_asked, sources
+from .etcd_sources import is_restore_asked, restore_hosts, sources
 from .etcd_split import clusters, differences
 from .etcd_stale_members import gone_hosts, stale_entries
 
@@ -213,7 +213,7 @@ def data_inconsistent(node: Node, cluster: Cluster) -> Verdict:
 
 def _named_backup(cluster: Cluster) -> Node | None:
     """Return the master with the named snapshot, else with the best snapshot, else the first that answers."""
-    named = (n for n in cluster.etcd_hosts if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
+    named = (n for n in restore_hosts(cluster) if n.etcd is not None and n.etcd.snapshot_named and n.etcd.snapshots)
     best = (each.node for each in sources(cluster, snapshot_only=True))
     return next(named, None) or next(best, None) or _first_that_answers(cluster)
 

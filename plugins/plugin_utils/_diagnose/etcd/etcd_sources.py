@@ -16,6 +16,7 @@ from typing import Literal
 from ..._inspect.etcd.etcd import EtcdFacts
 from ..._inspect.etcd.salvage import Salvage
 from ..._inspect.text.scalars import boolean
+from ..._inspect.text.versions import numbers_of
 from ...model import Cluster, Finding, Node, facts_of, once
 from ..common.failure_rules import matching
 from ..common.sizes import age, counted
@@ -24,7 +25,17 @@ from ..views.etcd_log import is_blank
 from ..views.etcd_membership import REVISION_SLACK, condition
 from ..views.rbac import started_empty
 
-__all__ = ["CONSENT", "Source", "file_to_restore", "is_restore_asked", "revision_known", "sources", "to_examine"]
+__all__ = [
+    "CONSENT",
+    "Source",
+    "file_to_restore",
+    "is_restore_asked",
+    "older_members",
+    "restore_hosts",
+    "revision_known",
+    "sources",
+    "to_examine",
+]
 
 CONSENT = "etcd.quorum_restore=HOST"
 _AS_LARGE = 0.9  # of the bytes in use: members with the same data differ a little, one that has lost keys by more
@@ -115,11 +126,31 @@ def revision_known(facts: EtcdFacts) -> bool:
     return bool(facts.listening and facts.db_revision and matching(facts.log_tail, "etcd_elects"))
 
 
+def older_members(node: Node, cluster: Cluster) -> list[str]:
+    """Return the hosts whose working members could not join an etcd that was restored on this node.
+
+    A single member raises the version of its cluster at once, and etcd joins no cluster of a later minor version.
+    """
+    own = _minor_version(node)
+    working = (host for host in cluster.etcd_hosts if host.etcd is not None and host.etcd.linearizable)
+    return [host.name for host in working if () < _minor_version(host) < own]
+
+
+def _minor_version(node: Node) -> tuple[int, ...]:
+    status = node.etcd.status if node.etcd is not None else None
+    return numbers_of(status.version)[:2] if status is not None else ()
+
+
+def restore_hosts(cluster: Cluster) -> list[Node]:
+    """Return the hosts of etcd, first those that all other members could join after a restore."""
+    return sorted(cluster.etcd_hosts, key=lambda node: bool(older_members(node, cluster)))
+
+
 def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]:
     """Return all data that etcd can be restored from, the best first. snapshot_only omits the members' own data."""
     found = [
         each
-        for node in cluster.etcd_hosts
+        for node in restore_hosts(cluster)
         if node.reachable and node.etcd
         for each in _sources_on(node, cluster, snapshot_only)
     ]
@@ -162,7 +193,7 @@ def sources(cluster: Cluster, snapshot_only: bool = False) -> tuple[Source, ...]
 
 def _archived(cluster: Cluster) -> list[Source]:
     """Return the snapshot in the run's backup as a source, if there is one."""
-    node = next((n for n in cluster.etcd_hosts if n.reachable and n.etcd is not None and n.etcd.parses), None)
+    node = next((n for n in restore_hosts(cluster) if n.reachable and n.etcd is not None and n.etcd.parses), None)
     if cluster.backup is None or node is None:
         return []
     index = cluster.backup.index

@@ -83,7 +83,9 @@ def _earlier_etcd(node: Node, cluster: Cluster) -> str:
     theirs = [pod.image for pod in alike if pod and () < image_version(pod.image) < image_version(own.image)]
     older = [image for image in saved if () < image_version(image) < image_version(own.image)]
     best = max(older or (theirs if len(theirs) == len(peers) else ()), key=image_version, default="")
-    return "" if is_older_than_data(best, facts_about(node).etcd_data) else image_tag(best)
+    # All members share the version of the cluster, and the node's own database may be unreadable or behind.
+    is_too_old = any(is_older_than_data(best, facts_about(master).etcd_data) for master in cluster.masters)
+    return "" if is_too_old else image_tag(best)
 
 
 def _has_never_run(node: Node, earlier: dict[str, str]) -> bool:

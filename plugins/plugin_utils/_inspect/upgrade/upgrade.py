@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
+from ...codec import OPTIONAL
 from ..records import Section
 from ..text.versions import numbers_of
 
@@ -51,6 +52,8 @@ class Directory:
     age: int
     # Component -> the image in its manifest, or "" if a power cut has left the file without one.
     images: dict[str, str] = field(default_factory=dict)
+    # The seconds since the manifest of the API server was moved here, which is not kubeadm's last move; 0 if not known.
+    apiserver_age: int = field(default=0, metadata=OPTIONAL)
 
 
 @dataclass(frozen=True)
@@ -139,8 +142,9 @@ def _directories(rows: Iterable[list[str]]) -> tuple[Directory, ...]:
     for kind, *words in filter(None, rows):
         if kind == "directory":
             images = {}
-            if len(words) == 2 and _NAME.fullmatch(words[1]):
-                found.append(Directory(words[1], int(words[0]), images))
+            if len(words) == 3 and _NAME.fullmatch(words[2]):
+                age, apiserver_age, name = words
+                found.append(Directory(name, int(age), images, int(apiserver_age)))
         elif kind == "manifest" and words:
             images[words[0]] = "".join(words[1:2])
     return tuple(found)

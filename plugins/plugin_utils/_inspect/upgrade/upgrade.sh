@@ -33,11 +33,14 @@ kr_kubeadm_facts() {
 kr_own_image() { { kr_images_in "$2/$1.yaml" | grep -E "(^|/)$1[:@]"; kr_images_in "$2/$1.yaml"; } | head -n 1; }
 
 # kr_upgrade_directories: print the newest of kubeadm's directories with their ages, and the image of each manifest.
+# The second age is that of the move of the API server's manifest, or 0.
 kr_upgrade_directories() (
   cd "$KR_ARG_CONF_DIR/tmp" 2>/dev/null || exit 0
   stat -c '%Y %n' kubeadm-backup-manifests* kubeadm-upgraded-manifests* kubeadm-kubelet-config* 2>/dev/null |
     sort -rn | head -n 40 | while read -r changed name; do
-    echo "directory $((KR_NOW - changed)) $name"
+    moved=$KR_NOW
+    [ ! -f "$name/kube-apiserver.yaml" ] || moved=$(stat -c %Z "$name/kube-apiserver.yaml")
+    echo "directory $((KR_NOW - changed)) $((KR_NOW - ${moved:-$KR_NOW})) $name"
     for component in etcd kube-apiserver kube-controller-manager kube-scheduler; do
       [ ! -f "$name/$component.yaml" ] || echo "manifest $component $(kr_own_image "$component" "$name")"
     done

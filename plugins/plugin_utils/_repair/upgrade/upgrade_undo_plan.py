@@ -139,9 +139,11 @@ def _refuse_unsafe(node: Node, cluster: Cluster) -> None:
 
 
 def _is_from_before(snapshot: Source, cluster: Cluster, upgrade: Upgrade) -> bool:
-    """Tell whether the file was written before kubeadm saved the first old manifest of an API server."""
+    """Tell whether the file was written before kubeadm saved the first old manifest of an API server, or refuse."""
+    if unread := [master.name for master in cluster.masters if facts_about(master).unread]:
+        raise Refuse(f"it is unknown when the upgrade began on {unread[0]}, whose versions could not be read")
     times = [
-        master.host.node_time - directory.age
+        master.host.node_time - max(directory.age, directory.apiserver_age)
         for master in cluster.masters
         for directory in facts_about(master).named(BACKUP)
         if master.host is not None and image_version(directory.images.get("kube-apiserver", "")) == upgrade.old

@@ -316,11 +316,12 @@ def test_nothing_goes_back_without_a_snapshot_once_a_newer_api_server_has_run(ma
     assert "may have written in the formats of v1.37.2" in refusals["upgrade_undo@m2"].reason
 
 
-def with_snapshot(age, *allow):
+def with_snapshot(age, *allow, hosts=("m1",)):
     cluster = upgraded(complete(before(allow=[GO_BACK, *allow]), "m1"), "m2", 2)
     written = cluster.node("m1").host.node_time - age
     snapshot = Snapshot(path="/var/backups/etcd.db", size=4096 * 100 + 32, mtime=written, revision=5)
-    cluster = changed(cluster, "m1", "etcd", snapshots=(snapshot,), snapshot_named=True)
+    for host in hosts:
+        cluster = changed(cluster, host, "etcd", snapshots=(snapshot,), snapshot_named=True)
     return replace(cluster, settings={"kuberevive_etcd_restore": True, "kuberevive_etcd_snapshot": snapshot.path})
 
 
@@ -332,6 +333,56 @@ def test_all_nodes_go_back_with_an_earlier_snapshot_and_the_consent_to_restore_i
     assert "older than the upgrade" in planned(with_snapshot(60, restore))[1]["upgrade_undo@m2"].reason
     newer_kubelet = changed(with_snapshot(DAY, restore), "w1", "kubelet", version="v1.37.2")
     assert "the kubelet of w1" in planned(newer_kubelet)[1]["upgrade_undo@m2"].reason
+
+
+def with_newer_etcd(cluster, *hosts, version="3.7.1"):
+    for host in hosts:
+        cluster = changed(cluster, host, "etcd", status=replace(cluster.node(host).etcd.status, version=version))
+    return cluster
+
+
+RESTORES = [f"etcd.snapshot_restore={host}:/var/backups/etcd.db" for host in ("m1", "m3")]
+
+
+@pytest.mark.parametrize("is_going_back", [True, False])
+def test_no_snapshot_is_restored_on_a_member_that_the_older_ones_could_not_join(is_going_back):
+    cluster = with_newer_etcd(with_snapshot(DAY, *RESTORES), "m1", "m2")
+    steps, refusals = planned(cluster if is_going_back else replace(cluster, allow=frozenset(RESTORES)))
+    assert steps == []
+    assert "copy the snapshot to m3" in refusals["etcd_quorum_restore@m1"].reason
+
+
+@pytest.mark.parametrize(
+    ("newer", "version", "source"),
+    [(("m1", "m2"), "3.7.1", "m3"), (("m1", "m2", "m3"), "3.7.1", "m1"), (("m1", "m2"), "3.6.99", "m1")],
+)
+def test_the_copy_of_a_snapshot_on_the_oldest_member_is_restored(newer, version, source):
+    cluster = with_newer_etcd(with_snapshot(DAY, *RESTORES, hosts=("m1", "m3")), *newer, version=version)
+    assert planned(cluster)[0] == ["upgrade_undo@m1", "upgrade_undo@m2", f"etcd_quorum_restore@{source}"]
+
+
+@pytest.mark.parametrize(("age", "is_from_before"), [(700, False), (901, True)])
+def test_a_snapshot_from_between_the_moves_of_kubeadm_is_not_from_before(age, is_from_before):
+    cluster = with_snapshot(age, *RESTORES)
+    config, backup = cluster.node("m1").upgrade.directories
+    cluster = changed(cluster, "m1", "upgrade", directories=(config, replace(backup, apiserver_age=900)))
+    assert ("upgrade_undo@m2" in planned(cluster)[0]) is is_from_before
+
+
+def test_a_master_that_was_not_read_may_have_been_upgraded_before_the_snapshot():
+    cluster = changed(with_snapshot(DAY, *RESTORES), "m1", "upgrade", directories=(), unread="timed out")
+    assert "upgrade_undo@m2" not in planned(cluster)[0]
+
+
+@pytest.mark.parametrize(
+    ("own", "theirs", "goes_back"), [("3.6", "3.6", True), ("3.6", "3.7", False), ("", "3.7", False)]
+)
+def test_no_etcd_goes_back_if_the_data_of_another_member_is_newer(own, theirs, goes_back):
+    cluster = upgraded(complete(before(allow=[GO_BACK]), "m1", "m2"), "m3", 1)
+    cluster = changed(read_as(cluster, etcd_data=theirs), "m3", "upgrade", etcd_data=own)
+    needs = replace(cluster.node("m3").kubelet.needs, absent_images=(NEW["etcd"],))
+    cluster = changed(changed(cluster, "m3", "kubelet", needs=needs), "m3", "runtime", plane_images=None)
+    assert ("upgrade_undo@m3" in planned(cluster)[0]) is goes_back
 
 
 def test_every_form_of_the_report_has_the_table():

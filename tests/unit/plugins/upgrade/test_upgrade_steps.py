@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import gzip
 import json
+import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -64,6 +65,19 @@ def test_the_read_asks_the_programs_and_lists_what_a_power_cut_has_left(shell, t
         "kubeadm-upgraded-manifests1": {"kube-scheduler": ""},
         "kubeadm-backup-manifests-1": {"etcd": "r/etcd:3.5.21-0"},
     }
+
+
+def test_the_move_of_the_api_servers_manifest_has_an_age_of_its_own(shell, tmp_path):
+    saved = tmp_path / "tmp/kubeadm-backup-manifests-1/kube-apiserver.yaml"
+    saved.parent.mkdir(parents=True)
+    saved.touch()
+    os.utime(saved, (1, 1))  # a move keeps the time of the last write
+    moved, node = int(saved.stat().st_ctime), Machine(tmp_path, shell)
+    os.utime(saved.parent, (moved + 120, moved + 120))
+    node.program("date", f"echo {moved + 900}")
+    answer = node.run("upgrade.sh", is_master="true", asks_api="", data_dir=tmp_path)
+    (directory,) = parse(answer.values, answer.rest).directories
+    assert (directory.age, directory.apiserver_age) == (780, 900)
 
 
 @pytest.mark.parametrize(

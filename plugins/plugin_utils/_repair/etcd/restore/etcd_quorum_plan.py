@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ...._diagnose.common.node_gates import gone_consent
-from ...._diagnose.etcd.etcd_sources import Source, revision_known, sources
+from ...._diagnose.etcd.etcd_sources import Source, older_members, revision_known, sources
 from ...._diagnose.etcd.etcd_split import clusters
 from ...._diagnose.etcd.etcd_stale_members import gone_hosts
 from ...._diagnose.etcd.since_snapshot import Changes, changes_since, lines_of
@@ -51,6 +51,11 @@ def _plan(node: Node, cluster: Cluster, findings: tuple[Finding, ...]) -> Planne
         best = Source(node, "member", f"{facts.data_dir}/member/snap/db", facts.status.revision, facts.data_mtime)
     else:
         best = _best(node, cluster, snapshot_only=bool(codes & {"etcd.cluster_empty", "etcd.restore_asked"}))
+    if best.kind == "snapshot" and (older := older_members(node, cluster)):
+        raise Refuse(
+            f"etcd on {node.name} is newer than on {', '.join(older)}, which could not join it after a restore: "
+            f"copy the snapshot to {older[0]}, with its path and its time (scp -p), then run again"
+        )
     if facts.own_wal:
         raise Refuse(
             f"the WAL of {node.name} is in {facts.wal_dir} and its other data in {facts.data_dir}: "
@@ -280,7 +285,8 @@ damaged is not offered again. The cluster's backup comes last, with the consent 
 consent, C(restore-etcd.yml) prefers the backup to newer data.
 
 Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a quorum,
-also if the peer certificate of any member is.
+also if the peer certificate of any member is. A snapshot is not restored on a node whose etcd has a later minor version
+than a working member, which could not join again.
 
 Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and of the
 committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes them, also
