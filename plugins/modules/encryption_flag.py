@@ -10,9 +10,10 @@ short_description: Give an API server C(--encryption-provider-config) back, whic
   dropped
 version_added: 1.3.0
 description:
-  - The flag names the file on the node whose keys decrypt all encrypted records in etcd. If only another control plane
-    node has that file, it is copied first, through memory only. If the new kube-apiserver is not ready within 180
-    seconds, the old manifest is restored.
+  - "The flag names the file on the node whose keys decrypt all encrypted records in etcd. If only another control plane
+    node has that file, it is copied first, through memory only. If the new kube-apiserver does not answer within 180
+    seconds, the old manifest is restored. One that answers keeps the flag even if it is not ready: it may have
+    encrypted Secrets."
   - If all control plane nodes have the file at that path, the flag is added to C(kubeadm-config), too, so that the next
     upgrade keeps it.
   - Needs the consent C(apiserver.encryption_flag).

@@ -21,7 +21,8 @@ description:
     be damaged is not offered again. The cluster's backup comes last, with the consent C(backup.restore=TIME). With that
     consent, C(restore-etcd.yml) prefers the backup to newer data."
   - Refused before anything is stopped if the server certificate of that member is unusable; if the cluster has a
-    quorum, also if the peer certificate of any member is.
+    quorum, also if the peer certificate of any member is. A snapshot is not restored on a node whose etcd has a later
+    minor version than a working member, which could not join again.
   - "Of a database that is damaged, or older than its log, a fresh one is made first: of all pages that are whole, and
     of the committed requests in the log. Objects whose owner or claim is lost are changed so that no controller deletes
     them, also encrypted ones. Where that is not possible, it needs C(etcd.objects_unprotected). The original files are
