@@ -5,7 +5,7 @@ profile: v1.31
 topology: 1+1
 breaks:
   - {fault: etcd.restored_by_hand}
-settle: 75 # then a client that had only lost its connection is back
+settle: 120 # then a client that had only lost its connection is back
 finds:
   node.cache_outdated: [m1, w1]
   addon.proxy_outdated: [m1, w1]

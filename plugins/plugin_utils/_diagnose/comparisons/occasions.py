@@ -32,6 +32,7 @@ FOLLOWING: tuple[Subject, ...] = ("cache", "pods", "services")
 _MOST = 20  # hosts of one subject, until a view is proven to be stale
 _UNNOTICED = 10  # seconds after which a kubelet has reported on a new pod
 _RECONNECTED = 75  # seconds; a client that has lost its server tries again within a minute
+_UNTIL_SERVING = 45  # seconds from the start of an API server until it serves, on a slow node
 _RAISED = 10**9  # what a restore adds to the revision, so that all clients list again
 
 
@@ -142,6 +143,7 @@ def is_early(cluster: Cluster, subject: Subject, host: str, age: int | None) -> 
     if subject not in FOLLOWING:
         return False
     kubelet, servers = cluster.node(host).kubelet, (node.apiserver for node in serving(cluster))
-    ages = [etcd_age(cluster), *(api.now - api.started for api in servers if api and api.started)]
-    ages.append(kubelet.active_for if subject == "pods" and kubelet else age)
+    if any(0 <= api.now - api.started < _UNTIL_SERVING + _RECONNECTED for api in servers if api and api.started):
+        return True
+    ages = (etcd_age(cluster), kubelet.active_for if subject == "pods" and kubelet else age)
     return any(seconds is not None and 0 <= seconds < _RECONNECTED for seconds in ages)

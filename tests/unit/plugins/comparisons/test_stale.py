@@ -105,8 +105,9 @@ def test_only_a_difference_is_read_twice_and_only_a_lasting_one_counts(monkeypat
     assert [(made.has_differed, pauses) for made, pauses in results] == [(False, 0), (False, 1), (False, 1), (True, 1)]
 
 
-def test_just_after_a_start_a_difference_is_critical_and_nothing_is_restarted(monkeypatch, tmp_path):
-    made, _ = read(monkeypatch, tmp_path, aged(HEALTHY, 20), *[Views({}, {"a": ""})] * 2)
+@pytest.mark.parametrize("age", [20, 100])  # the API server of a slow node may only have served for a minute then
+def test_just_after_a_start_a_difference_is_critical_and_nothing_is_restarted(monkeypatch, tmp_path, age):
+    made, _ = read(monkeypatch, tmp_path, aged(HEALTHY, age), *[Views({}, {"a": ""})] * 2)
     findings, steps, _ = decided(replace(HEALTHY, comparisons={("pods", "w1"): replace(made, at=HEALTHY.now)}))
     found = findings["node.cache_outdated@w1"]
     assert (found.severity, found.settling, steps) == ("critical", True, ())

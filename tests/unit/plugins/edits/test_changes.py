@@ -332,6 +332,13 @@ def test_no_edit_is_blamed_for_what_an_upgrade_has_left(run, code):
     assert with_changes((left, down), run.read_history()) == (left, down)
 
 
+@pytest.mark.parametrize(("layer", "is_named"), [("apiserver", True), ("etcd", False)])
+def test_a_broken_manifest_is_not_explained_by_the_edit_of_another(run, layer, is_named):
+    broken = Finding(f"{layer}.manifest_broken", "m1", "critical", "it is missing")
+    (told,) = with_changes((broken,), run.read_history())
+    assert (API in told.summary) is is_named
+
+
 def test_a_manifest_that_a_repair_holds_was_not_edited(run):
     held = "/etc/kubernetes/kuberevive-held/kube-apiserver.yaml"
     cluster = run.read_history()
