@@ -189,3 +189,11 @@ def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(node,
     failed = node.undo(more=kubelet, may_reset=may_reset)
     assert failed == ("" if may_reset else f"upgrade_undo: {MANAGER} has not started")
     assert node.restored() == ([MANAGER, API] if may_reset else [MANAGER])
+
+
+@on_a_node
+def test_a_directory_that_is_gone_by_now_does_not_keep_the_others_from_moving(node):
+    args = {"paths": [str(node.root / "tmp/kubeadm-upgraded-manifests0"), str(node.staged)]}
+    node.machine.run("file_away.sh", "\n".join([*assignments(args), "kr_alone() { :; }"]))
+    assert not node.staged.exists()
+    assert (node.root / f"vault/run1/files{node.staged}/kube-scheduler.yaml").read_text() == "prepared"
