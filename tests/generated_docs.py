@@ -173,8 +173,7 @@ def _entry_points(role: str) -> str:
 
 
 def _title(kind: StepKind) -> str:
-    title = re.sub(r"C\(([^)]+)\)", r"`\1`", title_of(kind.kind))
-    return f"`{kind.kind}`: {title}"
+    return f"`{kind.kind}`: {title_of(kind.kind)}"
 
 
 def _table(head: tuple[str, ...], rows: Iterable[tuple[str, ...]]) -> str:

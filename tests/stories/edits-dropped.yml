@@ -14,7 +14,7 @@ finds:
 evidence:
   kubelet.manifest_edits_dropped: '{"name": "audit-log-maxage", "value": "30"}'
   kubelet.settings_dropped: "maxPods: 150"
-follows: ["apiserver.encryption_key_differs", "apiserver.not_ready", "apiserver.down", "controllers.*", "node.*", "addon.*"]
+follows: ["apiserver.encryption_key_differs", "apiserver.not_ready", "controllers.*", "node.*", "addon.*"]
 steps:
   manifest_edits: [m1]
   kubelet_edits: [m1]

@@ -26,6 +26,7 @@ _UNUSABLE = {
 }
 _ADMINISTRATORS = "recreated clusterrolebindings kubeadm:cluster-admins"  # no undo locks them out again
 _UNRECORDED = "the object may hold a secret, so rollback.yml has no record of it"
+_ENCRYPTS = "--encryption-provider-config"  # no undo drops it again: Secrets may have been written with it
 _SWAP = "host.swap_on"  # it is only back when the kubelet has been restarted: by the undo, or after its report
 _STARTS = ("kubelet_start", "service_start")  # of these, only enabling a unit lasts
 _HELD = " /etc/kubernetes/kuberevive-held/"  # a member whose unusable data is back is kept from starting
@@ -50,6 +51,8 @@ def _steps(story: Story, when: str) -> list[dict[str, Any]]:
         if step["kind"] == CERTIFICATES and set(step["codes"]) & _UNUSABLE:
             return "never"
         if {_ADMINISTRATORS, _UNRECORDED} & set(step["lines"]):
+            return "never"
+        if step["kind"] == "manifest_edits" and _ENCRYPTS in step["title"]:
             return "never"
         return "needless" if step["kind"] in _STARTS and "enabled" not in step["msg"] else fates[step["kind"]]
 

@@ -37,6 +37,7 @@ from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.guards.
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.holders.holder_remove_plan import _LEFTOVER
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.host import kernel_plan
 from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.primitives.put_file.put_args import COPY_SECRET
+from ansible_collections.kuberevive.cluster.plugins.plugin_utils._repair.undo.undo import title_of
 from scenarios.story import all_stories
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -130,6 +131,12 @@ def test_every_finding_has_a_scenario_or_a_reason_why_not() -> None:
 def test_every_repair_answers_findings_that_exist(kind: registry.StepKind) -> None:
     assert kind.cases
     assert {case.code for case in kind.cases} - codes() == set()
+
+
+@for_each(registry.KINDS.values())
+def test_the_title_of_a_repair_has_no_markup(kind: registry.StepKind) -> None:
+    """Messages about an undo show the first line of its documentation."""
+    assert not re.search(r"\b[A-Z]\(", title_of(kind.kind))
 
 
 def test_a_repair_that_the_catalogue_names_answers_that_finding() -> None:

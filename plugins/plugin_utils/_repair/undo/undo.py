@@ -187,7 +187,8 @@ def title_of(kind: str) -> str:
     if kind == _OPENED_PORTS:
         return "open the ports of Kubernetes on a node for the nodes of the cluster"
     text = registry.KINDS[kind].doc if kind in registry.KINDS else kind.replace("_", " ")
-    return text[:1].lower() + text[1:].partition("\n")[0].rstrip(".")
+    line = re.sub(r"\bC\(([^)]+)\)", r"\1", text.partition("\n")[0])  # Ansible's markup for code
+    return line[:1].lower() + line[1:].rstrip(".")
 
 
 def repairs_of(changes: Iterable[Change]) -> tuple[str, ...]:
