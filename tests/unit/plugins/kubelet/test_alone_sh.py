@@ -23,6 +23,7 @@ SCRIPTS = {
     "etcd_quota.sh": "KR_ARG_MANIFEST=@/x KR_ARG_QUOTA=1",
     "etcd_data_owner.sh": "KR_ARG_DATA_DIR=@/held KR_ARG_USER=root",
     "etcd_undo.sh": "KR_ARG_DO=return KR_ARG_ID=r",
+    "file_put.sh": "KR_ARG_READER=static_pod KR_ARG_PATH=@/x",
     "machine_put.sh": "KR_ARG_DO=put",
     "run_undo.sh": "KR_ARG_DO=undo KR_ARG_ID=r KR_ARG_BACK=@/x",
 }
