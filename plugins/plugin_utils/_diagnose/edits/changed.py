@@ -92,8 +92,8 @@ def with_changes(findings: tuple[Finding, ...], cluster: Cluster) -> tuple[Findi
             own = [finding for finding in grave if _layer(finding) in _LAYERS[edit.component]]
             # An edit may show in another component, but not in its manifest: etcd on another port stops kube-apiserver.
             # An edit of which only the date is known can only explain why its own component is down.
-            reachable = [finding for finding in grave if not finding.code.endswith(".manifest_broken")]
-            others = (*own, *reachable) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
+            explainable = [finding for finding in grave if not finding.code.endswith(".manifest_broken")]
+            others = (*own, *explainable) if edit.lines else (each for each in own if each.code in COMPONENTS_OF)
             others = (found for found in others if not _is_unrelated(found, edit, node, cluster))
             if _LAYERS[edit.component] == ("controllers",):  # nothing else on a node needs them
                 others = (each for each in others if each in own or edit.has_value_in(each))

@@ -18,11 +18,10 @@ from ..clients.api_access import own_url
 from ..file_change import FileChange
 from ..guards.last_keys import refuse_if_last_keys
 from ..registry import Case, Conditions, Planned, Refuse, Restarts, StepKind, Undoing
-from .ways_out import is_chosen_back, refuse_for_installer, way_back
+from .ways_out import UNFINISHED, is_chosen_back, refuse_for_installer, way_back
 
 __all__ = ["FinishArgs"]
 
-_UNFINISHED = "kubelet.upgrade_unfinished"
 _LOCAL_API_SERVER = (1, 33)  # from here on, kubeadm points the kubelet at its own API server, and restarts it
 _INSTANCE_CONFIG = "/var/lib/kubelet/instance-config.yaml"
 _WRITES_INSTANCE_CONFIG = (1, 34)  # the first such kubeadm
@@ -100,7 +99,7 @@ StepKind[FinishArgs](
     _plan_finish,
     answers=tuple(
         Case(code, when=lambda finding, node, cluster: _is_to_finish(node, cluster))
-        for code in (_UNFINISHED, "kubelet.manifests_outdated")
+        for code in (UNFINISHED, "kubelet.manifests_outdated")
     ),
     apply="upgrade_finish_apply.py",
     limit=1200,

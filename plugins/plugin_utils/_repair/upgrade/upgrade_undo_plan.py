@@ -29,11 +29,10 @@ from ..guards.last_keys import refuse_if_last_keys
 from ..primitives.restart_component.restart_args import kubelet_reset_args
 from ..prompts.alternatives import of_consent
 from ..registry import KINDS, Case, Planned, Refuse, Restarts, StepKind, Undoing
-from .ways_out import is_chosen_back, refuse_for_installer, way_back
+from .ways_out import UNFINISHED, is_chosen_back, refuse_for_installer, way_back
 
 __all__ = ["SavedManifest", "UndoArgs", "refuse_without_keys"]
 
-_UNFINISHED = "kubelet.upgrade_unfinished"
 _NEVER_STARTED = "kubelet.upgrade_undo"  # the consent to go back from versions that have never run
 _RESTORE = "etcd_quorum_restore"
 _ENCRYPTS = re.compile(r"(?m)^[^#\n]*--encryption-provider-config(?![\w-])")
@@ -176,7 +175,7 @@ StepKind[UndoArgs](
     3,
     _plan_undo,
     _effect_undo,
-    answers=(Case(_UNFINISHED, when=_is_to_go_back),),
+    answers=(Case(UNFINISHED, when=_is_to_go_back),),
     apply="upgrade_undo_apply.py",
     limit=900,
     alone=True,

@@ -17,7 +17,9 @@ from ...model import Choice, Cluster, Node
 from ..prompts.alternatives import of_consent
 from ..registry import Refuse
 
-__all__ = ["is_chosen_back", "refuse_for_installer", "way_back"]
+__all__ = ["UNFINISHED", "is_chosen_back", "refuse_for_installer", "way_back"]
+
+UNFINISHED = "kubelet.upgrade_unfinished"  # the finding that both answer
 
 
 def refuse_for_installer(node: Node) -> None:

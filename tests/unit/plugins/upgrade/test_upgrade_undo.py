@@ -183,7 +183,7 @@ def test_a_backup_with_the_keys_goes_back_and_a_manifest_of_a_third_version_stay
 @on_a_node
 @pytest.mark.parametrize("may_reset", ["yes", ""])
 def test_a_kubelet_that_keeps_the_pod_of_the_earlier_manifest_is_restarted(node, may_reset):
-    """It does so if it has reached no API server since its start."""
+    """A kubelet that has reached no API server since its start ignores the new manifest."""
     kubelet = f"""kr_since() {{ [ -e {node.root}/restarted-for-$1 ]; }}
         kr_restart_kubelet_to() {{ : >{node.root}/restarted-for-$2; }}"""
     failed = node.undo(more=kubelet, may_reset=may_reset)
